@@ -108,7 +108,10 @@ public final class LogPublishing implements TaskWatcher, AutoCloseable {
   /** Forgets a removed task. Lines that were already read are still sent. */
   @Override
   public void removed(String taskId) {
-    loop.execute(() -> tasks.remove(taskId));
+    loop.execute(() -> {
+      tasks.remove(taskId);
+      publishers.values().forEach(opened -> opened.forget(taskId));
+    });
   }
 
   @Override

@@ -13,9 +13,11 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -39,6 +41,7 @@ final class SubscriptionPublisher implements TaskReading.Receiver {
   private final Runnable finished;
   private final DispatcherClient.LogCall call;
   private final Map<String, TaskReading> readings = new HashMap<>();
+  private final Set<TaskReading> unfinished = new LinkedHashSet<>();
   private final Deque<Waiting> waiting = new ArrayDeque<>();
   private Optional<History> history = Optional.empty();
   private Optional<NodeLogSearch> search = Optional.empty();
@@ -136,8 +139,17 @@ final class SubscriptionPublisher implements TaskReading.Receiver {
   private void read(LoggedTask task) {
     TaskReading begun = new TaskReading(environment, loop, task.context(subscription.hasPast()), this);
     readings.put(task.task().getId(), begun);
+    unfinished.add(begun);
     reading++;
     begun.begin(task, options);
+  }
+
+  /** A subscription that follows a service can outlive any number of its tasks. Unread lines are still sent. */
+  void forget(String taskId) {
+    // Until the history is read, the id keeps the task's saved log from being read twice.
+    if (history.isEmpty()) {
+      readings.remove(taskId);
+    }
   }
 
   boolean follows() {
@@ -154,6 +166,7 @@ final class SubscriptionPublisher implements TaskReading.Receiver {
 
   @Override
   public void ended(TaskReading ended) {
+    unfinished.remove(ended);
     reading--;
     pump();
   }
@@ -212,6 +225,6 @@ final class SubscriptionPublisher implements TaskReading.Receiver {
     over = true;
     waiting.clear();
     search.ifPresent(NodeLogSearch::cancel);
-    readings.values().forEach(TaskReading::cancel);
+    Stream.concat(readings.values().stream(), unfinished.stream()).distinct().forEach(TaskReading::cancel);
   }
 }

@@ -3,6 +3,7 @@ package io.swarmd.agent.logs;
 import static io.swarmd.agent.TestTasks.assigned;
 import static io.swarmd.agent.TestTasks.complete;
 import static io.swarmd.agent.TestTasks.incremental;
+import static io.swarmd.agent.TestTasks.removeTask;
 import static io.swarmd.agent.TestTasks.update;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -122,6 +123,20 @@ class LogPublishingTest {
     assertThat(reading("a").cancelled).isTrue();
     reading("c").line("unheard");
     assertThat(texts()).containsExactly("new");
+  }
+
+  @Test
+  void followingKeepsARemovedTaskOnlyUntilItsLinesAreRead() {
+    send(subscription("s", true));
+    reading("a").sink.ended();
+    dispatcher.send(incremental("1", "2", removeTask("a"), removeTask("b")));
+    reading("b").line("last");
+    assertThat(texts()).containsExactly("last");
+
+    send(subscription("s", true).setClose(true));
+
+    assertThat(reading("a").cancelled).as("the subscription still had the finished reading").isFalse();
+    assertThat(reading("b").cancelled).isTrue();
   }
 
   @Test
