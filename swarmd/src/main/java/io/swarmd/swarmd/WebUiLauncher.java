@@ -2,7 +2,7 @@ package io.swarmd.swarmd;
 
 import io.grpc.Channel;
 import io.swarmd.agent.exec.MachineDescription;
-import io.swarmd.dockerapi.http.Failure;
+import io.swarmd.dockerapi.swarm.ManagerGate;
 import io.swarmd.swarmd.flags.InvalidOption;
 import io.swarmd.swarmd.flags.Options;
 import io.swarmd.web.WebPage;
@@ -42,12 +42,13 @@ final class WebUiLauncher implements AutoCloseable {
 
   /** Shows the swarm of this node from now on. */
   void show(Supplier<Optional<Channel>> own, Supplier<Optional<String>> managerFailure) {
-    manager = () -> own.get().or(() -> {
-      managerFailure.get().ifPresent(reason -> {
-        throw new Failure(503, reason);
-      });
-      return Optional.empty();
-    });
+    manager = () -> {
+      Optional<Channel> channel = own.get();
+      if (channel.isEmpty()) {
+        ManagerGate.refuseIfFailed(managerFailure.get());
+      }
+      return channel;
+    };
   }
 
   @Override
