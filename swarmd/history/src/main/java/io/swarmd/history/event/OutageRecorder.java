@@ -39,6 +39,7 @@ public final class OutageRecorder {
   /** Present while this manager leads. */
   private Optional<StatusEvents> problems = Optional.empty();
   private Optional<Long> recordedLeaderlessSince = Optional.empty();
+  private boolean hasSeenLeader;
   private boolean scheduled;
 
   public OutageRecorder(ManagerContext manager, String nodeId, EventLoop loop, StatusSource statuses, EventJournal journal,
@@ -104,9 +105,12 @@ public final class OutageRecorder {
   private void checkLeader() {
     Optional<Long> since = managers.leaderlessSinceNanos();
     if (since.isEmpty()) {
-      recordedLeaderlessSince.map(nanos -> "has a leader again" + EventSubject.after(elapsed(nanos).toSeconds()))
+      // A manager cannot know for how long the swarm had no leader before it started.
+      String before = hasSeenLeader ? "" : ", counted from its start";
+      recordedLeaderlessSince.map(nanos -> "has a leader again" + EventSubject.after(elapsed(nanos).toSeconds()) + before)
           .ifPresent(text -> add(self().event(EventType.OUTAGE, Level.OK, text), environment.now()));
       recordedLeaderlessSince = since;
+      hasSeenLeader = true;
     } else if (recordedLeaderlessSince.isEmpty() && managers.members().size() > 1) {
       Duration lasted = elapsed(since.get());
       if (lasted.compareTo(LEADERLESS_DELAY) < 0) {
