@@ -23,7 +23,8 @@ import java.util.stream.Collectors;
 /** {@code cluster upgrade}. Tasks keep running, so it needs no evacuation, and no call that 0.5 lacks. */
 public final class ClusterUpgrade {
 
-  private static final Flag BACKUP = Flag.text("--backup", "file for the backup; by default swarm-DATE-TIME.backup");
+  private static final Flag BACKUP =
+      Flag.text("--backup", "file for the first attempt's backup; by default swarm-DATE-TIME.backup");
 
   private final Invocation in;
   private final Maintenance maintenance;
@@ -35,9 +36,9 @@ public final class ClusterUpgrade {
   }
 
   public static Command command() {
-    return Command.of("upgrade", "Back up the swarm, and upgrade its nodes over ssh one at a time", "[node ID]...", _ -> { },
-        List.of(BACKUP, ProvisionCommands.DRY_RUN, Maintenance.IGNORE_SERVICE, ProvisionCommands.PACKAGE, ClusterBackup.KEY,
-            Maintenance.TIMEOUT, ProvisionCommands.YES), in -> {
+    return Command.of("upgrade", "Back up the swarm, and upgrade its nodes over ssh; repeat it to continue", "[node ID]...",
+        _ -> { }, List.of(BACKUP, ProvisionCommands.DRY_RUN, Maintenance.IGNORE_SERVICE, ProvisionCommands.PACKAGE,
+            ClusterBackup.KEY, Maintenance.TIMEOUT, ProvisionCommands.YES), in -> {
           List<ServerPackage> packages = ProvisionCommands.packages(in);
           try (Maintenance maintenance = new Maintenance(in, RestartNote.Kind.UPGRADE)) {
             new ClusterUpgrade(in, maintenance).run(packages);
