@@ -98,7 +98,8 @@ public final class SocketConnection {
       throw Status.UNAVAILABLE.withDescription(reason.contains("permission denied")
           ? "no access to the manager at " + address + " (" + reason + "): run this as the user swarmd runs as"
           : "cannot connect to a manager at " + address + " (" + reason + "): run this on a manager, or set --socket to its "
-              + "--listen-control-api path; workers have no control socket. From another machine, use --context or --host")
+              + "--listen-control-api path; workers have no control socket. From another machine, use --context or --host. "
+              + "If this is a manager, it is not running now: see 'docker info', or 'journalctl -u swarmd'")
           .asRuntimeException();
     }
   }

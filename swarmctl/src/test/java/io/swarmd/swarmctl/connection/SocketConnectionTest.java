@@ -268,7 +268,8 @@ class SocketConnectionTest {
         .isInstanceOf(StatusRuntimeException.class)
         .hasMessage("UNAVAILABLE: cannot connect to a manager at " + path + " (no such file or directory): run this on a "
             + "manager, or set --socket to its --listen-control-api path; workers have no control socket. From another machine, "
-            + "use --context or --host");
+            + "use --context or --host. If this is a manager, it is not running now: see 'docker info', or "
+            + "'journalctl -u swarmd'");
   }
 
   @Test

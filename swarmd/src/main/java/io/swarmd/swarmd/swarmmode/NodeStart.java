@@ -24,6 +24,9 @@ final class NodeStart<T> {
 
     /** Called before the pause and the next try. Throws the failure when another try would be useless. */
     void failed(Failure reason, Duration pause);
+
+    /** Called when that pause is over, or cancelled. */
+    default void pauseEnded() {}
   }
 
   private final CompletableFuture<T> outcome = new CompletableFuture<>();
@@ -53,7 +56,11 @@ final class NodeStart<T> {
           throw failure;
         }
         attempt.failed(failure, pause);
-        sleep(pause, failure);
+        try {
+          sleep(pause, failure);
+        } finally {
+          attempt.pauseEnded();
+        }
         pause = BACKOFF.next(pause);
       }
     }

@@ -12,6 +12,7 @@ import io.swarmd.identity.file.StateDirectory;
 import io.swarmd.identity.file.StoredNode;
 import io.swarmd.identity.lock.LockedException;
 import io.swarmd.identity.lock.UnlockKey;
+import io.swarmd.identity.transport.ControlSocket;
 import io.swarmd.loop.FailureCause;
 import io.swarmd.swarmd.executor.Leftovers;
 import io.swarmd.swarmd.failure.FailureMessage;
@@ -135,6 +136,7 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
     private final StoredNode files = StoredNode.in(directory);
     private final boolean continuesNode = !isEmpty();
     private List<String> flags;
+    private Optional<ControlSocket> refusingSocket = Optional.empty();
 
     Attempt(List<String> flags) {
       this.flags = flags;
@@ -172,6 +174,25 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
       log.warn("the node failed to start, retrying in {} s: {}", pause.toSeconds(), reason.getMessage());
       state = new Starting(start, files, reason.getMessage());
       flags = files.exists() ? DaemonArguments.forRetry(flags) : flags;
+      if (files.isManager()) {
+        refuseCalls(reason.getMessage());
+      }
+    }
+
+    /** Without the socket, swarmctl would take this machine for a worker. */
+    private void refuseCalls(String reason) {
+      try {
+        refusingSocket = Optional.of(ControlSocket.refusing(Path.of(arguments.with(flags).listenControlApi),
+            () -> "this manager has failed to start, and keeps trying: " + reason));
+      } catch (IdentityException | InvalidOption | ParameterException unusable) {
+        log.debug("the control socket cannot say why the node does not start", unusable);
+      }
+    }
+
+    @Override
+    public void pauseEnded() {
+      refusingSocket.ifPresent(ControlSocket::close);
+      refusingSocket = Optional.empty();
     }
   }
 

@@ -90,6 +90,28 @@ class ManagerFailuresTest {
   }
 
   @Test
+  void aManagerThatCannotStartOnAFullDiskSaysSo() throws IOException {
+    Tools.need(Tools.ROOT);
+    try (SmallDisk disk = SmallDisk.mount(base.resolve("m1/state"), 100)) {
+      Daemon manager = start("m1", "hollow");
+      manager.enter("init");
+      manager.docker("service create -d --no-resolve-image --name steady image");
+      manager.await("service ps steady --format {{.CurrentState}}", "Running");
+      manager.kill();
+      disk.fill();
+
+      manager.start(Duration.ZERO);
+
+      manager.awaitInfo("error", "space left on device");
+      Polling.until("the reason on the control socket", () -> manager
+          .swarmctl("--socket", manager.controlSocket().toString(), "status").matches("(?s).*failed to start.*space left.*"));
+      disk.free();
+      manager.awaitHealthy();
+      assertThat(manager.swarmctl("--socket", manager.controlSocket().toString(), "service", "ls")).contains("steady");
+    }
+  }
+
+  @Test
   void aManagerWhoseStateDirectoryWasEmptiedSaysWhatToDo() throws IOException {
     Daemon leader = start("m1", "hollow");
     leader.enter("init");

@@ -2,6 +2,7 @@ package io.swarmd.identity.transport;
 
 import com.sun.security.auth.module.UnixSystem;
 import io.grpc.BindableService;
+import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
 import io.grpc.ServerCredentials;
 import io.grpc.ServerServiceDefinition;
@@ -85,10 +86,18 @@ public final class ControlSocket implements AutoCloseable {
     return start(path, builder(path, identity).fallbackHandlerRegistry(new RefusedMethods(reason)));
   }
 
+  /** The same for a node that has failed to start. It has no certificate in use, so only clients without TLS get the reason. */
+  public static ControlSocket refusing(Path path, Supplier<String> reason) {
+    return start(path, builder(path, InsecureServerCredentials.create()).fallbackHandlerRegistry(new RefusedMethods(reason)));
+  }
+
   private static NettyServerBuilder builder(Path path, NodeIdentity identity) {
+    return builder(path, TlsOrClear.credentials(identity.serverContext()));
+  }
+
+  private static NettyServerBuilder builder(Path path, ServerCredentials credentials) {
     prepare(path);
-    NettyServerBuilder builder = NettyServerBuilder.forAddress(UnixDomainSocketAddress.of(path),
-            TlsOrClear.credentials(identity.serverContext()))
+    NettyServerBuilder builder = NettyServerBuilder.forAddress(UnixDomainSocketAddress.of(path), credentials)
         .channelType(NioServerDomainSocketChannel.class)
         .bossEventLoopGroup(NettyThreads.accept())
         .workerEventLoopGroup(NettyThreads.transport())
