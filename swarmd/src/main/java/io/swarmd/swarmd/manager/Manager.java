@@ -110,8 +110,8 @@ public final class Manager implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Manager.class);
   private static final int STOP_SECONDS = 8;
   private static final int DRAIN_SECONDS = 1;
-  /** An election would take about as long, so waiting longer for a transfer is useless. */
-  private static final int HAND_OVER_SECONDS = 2;
+  /** Longer than one attempt of the log. On a busy machine the election after an abandoned transfer takes longer still. */
+  private static final int HAND_OVER_SECONDS = 5;
   /** Several elections long: a manager that has seen no leader for this time is isolated, or no longer a member. */
   private static final Duration ISOLATION_TIMEOUT = Duration.ofSeconds(5);
 
