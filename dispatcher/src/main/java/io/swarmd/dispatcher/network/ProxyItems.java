@@ -127,7 +127,8 @@ final class ProxyItems {
         .orElse(DoorKeys.getDefaultInstance());
     return NetworkChange.newBuilder().setDoor(DoorConfig.newBuilder().setThumbprint(keys.getThumbprint())
         .setDefaultCertificate(keys.getDefaultCertificate().getPem()).addAllTrustedProxies(settings.getTrustedProxiesList())
-        .setHttpsPort(RouteProxy.ports(settings).getLast()).setHealthPath(settings.getRouteHealthPath())
+        .setHttpsPort(RouteProxy.ports(settings).getLast()).setHttpPort(RouteProxy.ports(settings).getFirst())
+        .setHealthPath(settings.getRouteHealthPath())
         .addAllProxyProtocolFrom(settings.getProxyProtocolFromList())).build();
   }
 
@@ -138,11 +139,16 @@ final class ProxyItems {
     return route.toChange();
   }
 
-  private static DoorRoute.Builder route(RouteTable.Entry entry, RouteHost host) {
+  private boolean isPlain(String hostName) {
+    return hosts.containsKey(hostName) && !hosts.get(hostName).hasTls();
+  }
+
+  private DoorRoute.Builder route(RouteTable.Entry entry, RouteHost host) {
     Route route = entry.route();
     DoorRoute.Builder item = DoorRoute.newBuilder().setName(route.name())
         .setServiceId(entry.service().getId()).addAllNetworkIds(entry.networkIds()).setPort(entry.port()).setStrip(route.strip())
         .setPlain(route.plain()).setH2C(route.h2c()).setRedirect(route.redirect())
+        .setRedirectsToPlain(isPlain(route.redirect()) && !route.redirect().equals(route.host()))
         .setHsts(host.hsts() && !route.plain()).setLog(route.options().log()).setCompress(route.options().compress())
         .setWatched(ServingVersion.overlaps(entry.service()))
         .addAllRequestHeaders(route.options().requestHeaders().stream().map(Header::toWire).toList())

@@ -3,6 +3,7 @@ package io.swarmd.dispatcher.usage;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.Service;
 import io.swarmd.api.v1.CountedRequests;
+import io.swarmd.api.v1.FailedPage;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.model.rollout.RolloutPolicy;
@@ -10,9 +11,13 @@ import io.swarmd.model.service.Stack;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 
 /**
  * What proxies have counted for the tasks of stacks, from each task's first request (docs/reference/routes.md, 7). Only the usage
@@ -25,7 +30,7 @@ final class StackRequests implements RequestCounts {
   private final Map<String, Reading> tasks = new ConcurrentHashMap<>();
 
   /** @param byProxy includes proxies that have stopped, so that the sum does not decrease */
-  private record Reading(Map<String, Counts> byProxy, long receivedNanos) {}
+  private record Reading(Map<String, CountedRequests> byProxy, long receivedNanos) {}
 
   StackRequests(Environment environment, Duration expiry) {
     this.environment = environment;
@@ -39,8 +44,9 @@ final class StackRequests implements RequestCounts {
         tasks.remove(taskId);
         return;
       }
-      Map<String, Counts> byProxy = tasks.containsKey(taskId) ? tasks.get(taskId).byProxy() : new ConcurrentHashMap<>();
-      byProxy.put(proxyId, new Counts(Math.round(requests.getBad()), Math.round(requests.getAll())));
+      Map<String, CountedRequests> byProxy =
+          tasks.containsKey(taskId) ? tasks.get(taskId).byProxy() : new ConcurrentSkipListMap<>();
+      byProxy.put(proxyId, requests);
       tasks.put(taskId, new Reading(byProxy, environment.monotonicNanos()));
     });
   }
@@ -61,7 +67,20 @@ final class StackRequests implements RequestCounts {
 
   @Override
   public Optional<Counts> of(String taskId) {
-    return Optional.ofNullable(tasks.get(taskId)).filter(reading -> !isExpired(reading))
-        .flatMap(reading -> reading.byProxy().values().stream().reduce(Counts::plus));
+    return reports(taskId).map(report -> new Counts(Math.round(report.getBad()), Math.round(report.getAll())))
+        .reduce(Counts::plus);
+  }
+
+  @Override
+  public List<FailedPage> failedPages(String taskId) {
+    Map<FailedPage, Long> sums = new LinkedHashMap<>();
+    reports(taskId).flatMap(report -> report.getFailedPagesList().stream())
+        .forEach(page -> sums.merge(page.toBuilder().clearCount().build(), page.getCount(), Long::sum));
+    return sums.entrySet().stream().map(sum -> sum.getKey().toBuilder().setCount(sum.getValue()).build()).toList();
+  }
+
+  private Stream<CountedRequests> reports(String taskId) {
+    return Stream.ofNullable(tasks.get(taskId)).filter(reading -> !isExpired(reading))
+        .flatMap(reading -> reading.byProxy().values().stream());
   }
 }

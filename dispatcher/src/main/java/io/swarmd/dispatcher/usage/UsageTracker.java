@@ -1,6 +1,7 @@
 package io.swarmd.dispatcher.usage;
 
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.FailedPage;
 import io.swarmd.api.v1.HostUsage;
 import io.swarmd.api.v1.ListUsageRequest;
 import io.swarmd.api.v1.ListUsageResponse;
@@ -16,6 +17,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.rollout.RequestCounts;
+import io.swarmd.model.rollout.RequestCounts.Counts;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.scaling.TaskUse;
 import io.swarmd.model.task.TaskStates;
@@ -104,7 +106,17 @@ public final class UsageTracker implements TaskUse {
 
   /** For the leader's canary analysis and deploys. */
   public RequestCounts requests() {
-    return taskId -> stackRequests.of(taskId).or(() -> requests.of(taskId));
+    return new RequestCounts() {
+      @Override
+      public Optional<Counts> of(String taskId) {
+        return stackRequests.of(taskId).or(() -> requests.of(taskId));
+      }
+
+      @Override
+      public List<FailedPage> failedPages(String taskId) {
+        return stackRequests.failedPages(taskId);
+      }
+    };
   }
 
   public ProxyTracker proxies() {

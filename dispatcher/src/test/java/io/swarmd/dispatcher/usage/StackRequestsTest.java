@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.CountedRequests;
+import io.swarmd.api.v1.FailedPage;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.store.state.StoreState;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +35,17 @@ class StackRequestsTest {
     assertThat(requests.of("t")).contains(new RequestCounts.Counts(5, 18));
     environment.runFor(Duration.ofSeconds(36));
     assertThat(requests.of("t")).isEmpty();
+  }
+
+  @Test
+  void addsUpTheFailedPagesOfAllProxies() {
+    service.getSpecBuilder().getAnnotationsBuilder().putLabels("com.docker.stack.namespace", "shop");
+    FailedPage.Builder cart = FailedPage.newBuilder().setRoute("a.test").setHost("a.test").setPath("/cart").setCount(2);
+    for (String proxyId : List.of("one", "two", "one")) {
+      requests.update(proxyId, Map.of("t", CountedRequests.newBuilder().addFailedPages(cart).build()),
+          StoreState.of(service.build(), Task.newBuilder().setId("t").setServiceId("web").build()));
+    }
+    assertThat(requests.failedPages("t")).containsExactly(cart.setCount(4).build());
   }
 
   @Test

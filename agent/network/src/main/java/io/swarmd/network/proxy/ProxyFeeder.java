@@ -191,6 +191,7 @@ final class ProxyFeeder {
             .setReason(problem.isEmpty() ? "" : reason.name()).build();
         stats.addTo(counters, state);
       }
+      FailedPages.addTo(counters, socket);
       monitor.counted(counters.build());
       return closed || !configured.isDone() ? Optional.empty() : Optional.of(counters.build());
     } catch (IOException silent) {
@@ -206,6 +207,7 @@ final class ProxyFeeder {
           BackendStats.read(socket, route.backend()).addTo(counters, RouteCounters.getDefaultInstance());
         }
       }
+      FailedPages.addTo(counters, socket);
       return counters.getTasksMap();
     } catch (IOException silent) {
       return Map.of();

@@ -29,6 +29,9 @@ final class ProxyOptions {
     if (config.getHttpsPort() != RouteProxy.HTTPS) {
       options.put("https", ":" + config.getHttpsPort());
     }
+    if (config.getHttpPort() != 0 && config.getHttpPort() != RouteProxy.HTTP) {
+      options.put("http", ":" + config.getHttpPort());
+    }
     if (!config.getHealthPath().isEmpty()) {
       options.put(Sha256.hex(config.getHealthPath()).toUpperCase(Locale.ROOT) + ".health", ON);
     }
@@ -41,7 +44,7 @@ final class ProxyOptions {
   static Map<String, String> of(DoorRoute route, String backend) {
     Map<String, String> options = new LinkedHashMap<>(AccessRules.entries(route, backend));
     Map.of("plain", route.getPlain(), "strip", route.getStrip(), "part", route.getName().contains("/"), "log", route.getLog(),
-        "hsts", route.getHsts() && !hasOwnHsts(route)).forEach((option, on) -> {
+        "hsts", route.getHsts() && !hasOwnHsts(route), "toplain", route.getRedirectsToPlain()).forEach((option, on) -> {
           if (on) {
             options.put(backend + "." + option, ON);
           }

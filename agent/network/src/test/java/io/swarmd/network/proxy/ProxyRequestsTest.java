@@ -8,6 +8,7 @@ import io.swarmd.api.v1.DoorCertificate;
 import io.swarmd.api.v1.DoorConfig;
 import io.swarmd.api.v1.DoorCounters;
 import io.swarmd.api.v1.DoorRoute;
+import io.swarmd.api.v1.FailedPage;
 import io.swarmd.api.v1.RouteAccess;
 import io.swarmd.api.v1.RouteHeader;
 import io.swarmd.testtools.Needs;
@@ -82,6 +83,31 @@ class ProxyRequestsTest {
       assertThat(List.of(counters.getRoutes(0).getAnswers(4), Math.round(counters.getTasksOrThrow("t1").getBad()))).as(host)
           .allSatisfy(count -> assertThat(count).isBetween(failed, maxCount * failed));
     }
+  }
+
+  @Test
+  void pagesThatFailAreCountedWithoutTheirQuery() throws IOException {
+    proxy.serve(route("pages.test"));
+    for (String path : List.of("/error?token=1", "/error?token=2", "/")) {
+      proxy.get("https://pages.test" + path);
+    }
+    proxy.get("https://pages.test/error", "-X", "POST");
+
+    assertThat(proxy.counters("pages.test").getTasksOrThrow("t1").getFailedPagesList())
+        .filteredOn(page -> page.getRoute().equals("pages.test"))
+        .containsExactly(
+            FailedPage.newBuilder().setRoute("pages.test").setHost("pages.test").setPath("/error").setCount(2).build());
+  }
+
+  @Test
+  void redirectUsesTheSchemeOfItsTarget() throws IOException {
+    proxy.serve(DoorConfig.newBuilder().setHttpPort(8080), route("www.tls.test").setPlain(true).setRedirect("tls.test"),
+        route("www.plain.test").setPlain(true).setRedirect("plain.test").setRedirectsToPlain(true));
+
+    assertThat(proxy.get("http://www.tls.test/a?b")).contains("location: https://tls.test/a?b");
+    assertThat(proxy.get("http://www.plain.test/a?b")).contains("location: http://plain.test/a?b");
+    assertThat(proxy.get("http://www.plain.test/", "-H", "Host: www.plain.test:8080"))
+        .contains("location: http://plain.test:8080/");
   }
 
   @ParameterizedTest

@@ -85,6 +85,7 @@ final class RunningProxy implements AutoCloseable {
   DoorCounters counters(String route) throws IOException {
     DoorCounters.Builder counters = DoorCounters.newBuilder();
     BackendStats.read(socket, haproxy().backends().get(route)).addTo(counters, RouteCounters.getDefaultInstance());
+    FailedPages.addTo(counters, socket);
     return counters.build();
   }
 

@@ -1,5 +1,7 @@
 package io.swarmd.model.rollout;
 
+import io.swarmd.api.v1.FailedPage;
+import java.util.List;
 import java.util.Optional;
 
 /** The {@link ErrorCounters} of tasks, as their nodes last reported them to the leader. Thread-safe, and never blocks. */
@@ -21,4 +23,9 @@ public interface RequestCounts {
 
   /** Empty if the task's counters were not reported recently. */
   Optional<Counts> of(String taskId);
+
+  /** The pages that have recently failed at the task, added up over all proxies. */
+  default List<FailedPage> failedPages(String taskId) {
+    return List.of();
+  }
 }
