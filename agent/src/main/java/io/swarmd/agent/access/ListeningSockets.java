@@ -114,9 +114,8 @@ public record ListeningSockets(NetworkNamespace namespace, List<InetSocketAddres
     return addresses.stream().map(InetSocketAddress::getPort).distinct().sorted().toList();
   }
 
-  /** Where to connect within the namespace; empty if the task does not listen on the port. Proxies use IPv4. */
-  Optional<InetSocketAddress> addressOf(int port) {
-    return addresses.stream().filter(address -> address.getPort() == port).findFirst()
-        .map(address -> address.getAddress().isAnyLocalAddress() ? new InetSocketAddress("127.0.0.1", port) : address);
+  /** Empty if the task does not listen on the port. */
+  Optional<InetSocketAddress> listenerOn(int port) {
+    return addresses.stream().filter(address -> address.getPort() == port).findFirst();
   }
 }

@@ -1,18 +1,20 @@
 package io.swarmd.agent.access;
 
+import io.swarmd.agent.access.StatusRequest.Response;
 import io.swarmd.api.v1.RouteRequest;
 import io.swarmd.api.v1.ServingProbe;
 import io.swarmd.api.v1.ServingResult;
 import io.swarmd.http.Closeables;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -32,12 +34,12 @@ public final class ServingCheck {
   }
 
   static ServingResult run(ListeningSockets sockets, ServingProbe probe, Duration timeout) {
-    Map<String, CompletableFuture<OptionalInt>> statuses = new HashMap<>();
+    Map<String, CompletableFuture<Optional<Response>>> responses = new HashMap<>();
     try {
       for (RouteRequest request : probe.getRequestsList()) {
-        Optional<InetSocketAddress> address = sockets.addressOf(request.getPort());
-        if (address.isPresent()) {
-          statuses.put(request.getRoute(), send(request, sockets.namespace().socket(), address.get(), timeout));
+        Optional<InetSocketAddress> listener = sockets.listenerOn(request.getPort());
+        if (listener.isPresent()) {
+          responses.put(request.getRoute(), send(request, sockets.namespace().socket(), listener.get(), timeout));
         }
       }
     } catch (IOException denied) {
@@ -46,23 +48,46 @@ public final class ServingCheck {
       return ServingResult.newBuilder().setKnown(Files.notExists(sockets.namespace().file())).build();
     }
     ServingResult.Builder result = ServingResult.newBuilder().setKnown(true).addAllPorts(sockets.ports());
-    statuses.forEach((route, status) -> status.join().ifPresent(code -> result.putStatuses(route, code)));
+    responses.forEach((key, pending) -> pending.join().ifPresent(response -> {
+      result.putStatuses(key, response.status());
+      if (!response.body().isEmpty()) {
+        result.putBodies(key, response.body());
+      }
+    }));
     return result.build();
   }
 
-  private static CompletableFuture<OptionalInt> send(
-      RouteRequest request, SocketChannel socket, InetSocketAddress address, Duration timeout) {
-    CompletableFuture<OptionalInt> status = new CompletableFuture<>();
-    status.thenRun(() -> Closeables.closeQuietly(socket));
+  private static CompletableFuture<Optional<Response>> send(
+      RouteRequest request, SocketChannel socket, InetSocketAddress listener, Duration timeout) {
+    CompletableFuture<Optional<Response>> response = new CompletableFuture<>();
+    response.thenRun(() -> Closeables.closeQuietly(socket));
     Thread.ofVirtual().name("route-request").start(() -> {
       try {
-        socket.connect(address);
-        status.complete(OptionalInt.of(new StatusRequest(request, socket.socket()).send()));
+        socket.connect(listener.getAddress().isAnyLocalAddress()
+            ? new InetSocketAddress(ownAddress(socket, request.getAddressesList()), listener.getPort()) : listener);
+        response.complete(Optional.of(new StatusRequest(request, socket.socket()).send()));
       } catch (IOException | RuntimeException failure) {
-        log.debug("no response for route {}", request.getRoute(), failure);
-        status.complete(OptionalInt.empty());
+        log.debug("no response for {}", request.getRoute(), failure);
+        response.complete(Optional.empty());
       }
     });
-    return status.completeOnTimeout(OptionalInt.empty(), timeout.toMillis(), TimeUnit.MILLISECONDS);
+    return response.completeOnTimeout(Optional.empty(), timeout.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /**
+   * Programs may treat callers on loopback differently from their clients. Binding shows whether the task has an address: a
+   * process without a network of its own has none of those that managers have given it.
+   */
+  private static InetAddress ownAddress(SocketChannel socket, List<String> addresses) {
+    for (String text : addresses) {
+      try {
+        InetAddress address = InetAddress.ofLiteral(text);
+        socket.bind(new InetSocketAddress(address, 0));
+        return address;
+      } catch (IOException | IllegalArgumentException foreign) {
+        log.trace("the task does not have the address {}", text, foreign);
+      }
+    }
+    return InetAddress.ofLiteral("127.0.0.1");
   }
 }

@@ -1,6 +1,7 @@
 package io.swarmd.agent.access;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
@@ -18,39 +19,66 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import org.eclipse.jetty.http.HttpCompliance;
 
-/** One GET request of which only the status counts. No HTTP client takes a socket from another network namespace. */
+/** One GET request, for its status and its error page. No HTTP client takes a socket from another network namespace. */
 record StatusRequest(RouteRequest request, Socket socket) {
 
   private static final int FIRST_FINAL_STATUS = 200;
+  private static final int FIRST_ERROR_STATUS = 400;
+  private static final Duration BODY_TIMEOUT = Duration.ofMillis(500);
   private static final int STREAM = 1;
   private static final int PRIORITY_BYTES = 5;
   private static final int MAX_HEADER_BYTES = 64 << 10;
 
+  /** @param body empty unless the status is an error of HTTP/1 */
+  record Response(int status, String body) {}
+
   /** Blocks until the status has arrived or the socket is closed. Skips interim responses such as 103. */
-  int send() throws IOException {
+  Response send() throws IOException {
     DataInputStream input = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
     try {
-      return request.getH2C() ? sendHttp2(input) : sendHttp1(input);
+      return request.getH2C() ? new Response(sendHttp2(input), "") : sendHttp1(input);
     } catch (Http2Exception malformed) {
       throw new IOException(malformed);
     }
   }
 
-  private int sendHttp1(DataInputStream input) throws IOException {
+  private Response sendHttp1(DataInputStream input) throws IOException {
     HttpHead head = HttpHead.request("GET", request.getPath()).with("Host", request.getHost()).with("Connection", "close");
     request.getHeadersMap().forEach(head::with);
     socket.getOutputStream().write(head.encode());
-    int status = 0;
-    while (status < FIRST_FINAL_STATUS) {
-      MessageParser response = MessageParser.responseTo("GET", HttpCompliance.RFC2616_LEGACY, _ -> false);
+    while (true) {
+      ByteBuf body = Unpooled.buffer();
+      MessageParser response = MessageParser.responseTo("GET", HttpCompliance.RFC2616_LEGACY, part -> {
+        body.writeBytes(part);
+        return false;
+      });
       while (!response.hasHead()) {
         response.parse(ByteBuffer.wrap(new byte[] {input.readByte()}));
       }
-      status = response.status();
+      if (response.status() >= FIRST_ERROR_STATUS) {
+        readBody(input, response);
+        return new Response(response.status(), ErrorPage.summary(ByteBufUtil.getBytes(body)));
+      }
+      if (response.status() >= FIRST_FINAL_STATUS) {
+        return new Response(response.status(), "");
+      }
     }
-    return status;
+  }
+
+  /** The status counts, whatever becomes of the body. */
+  private void readBody(DataInputStream input, MessageParser response) {
+    long deadline = System.nanoTime() + BODY_TIMEOUT.toNanos();
+    try {
+      socket.setSoTimeout((int) BODY_TIMEOUT.toMillis());
+      for (int read = 0; read < ErrorPage.MAX_BYTES && !response.isComplete() && System.nanoTime() - deadline < 0; read++) {
+        response.parse(ByteBuffer.wrap(new byte[] {input.readByte()}));
+      }
+    } catch (IOException endedOrSlow) {
+      // What has arrived is the start of the page.
+    }
   }
 
   private int sendHttp2(DataInputStream input) throws IOException, Http2Exception {

@@ -33,7 +33,7 @@ class ServingCheckTest {
 
   private static ServingResult check(int port, boolean h2c, Duration timeout) {
     RouteRequest.Builder request = RouteRequest.newBuilder().setRoute("r").setPort(port).setHost("a.test").setPath("/api")
-        .putHeaders("x-forwarded-proto", "https").setH2C(h2c);
+        .putHeaders("x-forwarded-proto", "https").setH2C(h2c).addAddresses("not an address").addAddresses("127.0.0.7");
     return ServingCheck.run(ListeningSockets.ofProcesses(PID, Set.of(PID)).orElseThrow(),
         ServingProbe.newBuilder().addRequests(request).build(), timeout);
   }
@@ -64,6 +64,21 @@ class ServingCheckTest {
             .contains("GET /api HTTP/1.1", "Host: a.test", "x-forwarded-proto: https");
         client.getOutputStream().write("HTTP/1.1 103 Hints\r\n\r\nHTTP/1.1 503 No\r\n\r\n".getBytes(StandardCharsets.UTF_8));
         assertThat(result.join().getStatusesMap()).isEqualTo(Map.of("r", 503));
+      }
+    }
+  }
+
+  @Test
+  void callsTheTaskAtItsAddressAndReportsTheTextOfAnErrorPage() throws IOException {
+    try (ServerSocket server = new ServerSocket(0)) {
+      CompletableFuture<ServingResult> result = CompletableFuture.supplyAsync(() -> check(server.getLocalPort(), false, LONG));
+      try (Socket client = server.accept()) {
+        String page = "<!DOCTYPE html><title>Error</title><style>" + "p {color: red}\n".repeat(300)
+            + "</style><h1>No\n1 < 2</h1>";
+        client.getOutputStream().write(("HTTP/1.1 500 No\r\nContent-Length: " + page.length() + "\r\n\r\n" + page)
+            .getBytes(StandardCharsets.UTF_8));
+        assertThat(client.getLocalAddress().getHostAddress()).isEqualTo("127.0.0.7");
+        assertThat(result.join().getBodiesMap()).isEqualTo(Map.of("r", "Error No 1 < 2"));
       }
     }
   }
