@@ -266,7 +266,7 @@ public final class ServiceCommands {
 
     static Command scale() {
       return Command.of("scale", "Scale services", "<service ID>=<replicas>...",
-          ArgumentRule.some("service ID missing"), Progress.FLAGS, ServiceChanges::scale);
+          ArgumentRule.some("service ID missing"), Flag.together(Progress.FLAGS, List.of(Progress.QUIET)), ServiceChanges::scale);
     }
 
     private static void update(Invocation in) {
