@@ -60,7 +60,7 @@ public record ShownVersion(long number, Timestamp since, String changes, String 
       case COMPLETED, ROLLED_BACK_AFTER_FAILURE, ROLLED_BACK_ON_REQUEST -> "completed";
       case FAILED, ROLLBACK_FAILED, AWAITING_PROMOTION -> "paused" + why;
       case IN_PROGRESS -> current ? "under way" : "not finished";
-      case ROLLING_BACK -> current ? "under way" : why.isEmpty() ? "not finished" : "failed" + why;
+      case ROLLING_BACK -> current ? "under way" : reason.isFailure() ? "failed" + why : "not finished";
       case NONE -> "";
     };
   }

@@ -164,7 +164,7 @@ public final class ServiceStatuses {
       return StateName.STOPPED.with(Level.IDLE, "no available node meets its constraints");
     }
     StateName state = running == 0 ? StateName.COMPLETED : StateName.RUNNING;
-    return state.with(Level.OK, UpdateStatuses.rollbackNote(service)).setSince(lastTaskChange());
+    return state.with(Level.OK, UpdateStatuses.rollbackNote(service, clock)).setSince(lastTaskChange());
   }
 
   /** A task that runs for a moment between crashes does not end an outage. */

@@ -11,6 +11,7 @@ import io.swarmd.model.reason.UpdateReason;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.status.NextStep;
 import io.swarmd.model.status.StateName;
+import io.swarmd.model.status.StatusClock;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.UpdateOutcome;
 import java.time.Duration;
@@ -55,8 +56,12 @@ final class UpdateStatuses {
     return reason.isFailure() ? reason.failure() : update.getMessage();
   }
 
-  /** Empty unless the last change was a rollback. */
-  static String rollbackNote(Service service) {
+  /** Empty unless the last change was a recent rollback. */
+  static String rollbackNote(Service service, StatusClock clock) {
+    UpdateStatus update = service.getUpdateStatus();
+    if (!UpdateOutcome.of(service).isRollback() || clock.hasReached(WireTime.instant(update.getCompletedAt()).plus(AFTERMATH))) {
+      return "";
+    }
     return switch (UpdateOutcome.of(service)) {
       case ROLLED_BACK_AFTER_FAILURE -> "Rolled back automatically: " + failure(service.getUpdateStatus());
       case ROLLED_BACK_ON_REQUEST -> "Rolled back manually";
