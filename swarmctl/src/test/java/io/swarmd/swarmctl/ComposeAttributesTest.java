@@ -11,6 +11,7 @@ import io.swarmd.api.Privileges;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.model.expansion.TaskTemplates;
+import io.swarmd.model.rollout.DeployLabels;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,6 +119,18 @@ class ComposeAttributesTest {
 
     assertThat(specs.get("shop_migrate").hasUpdate()).isFalse();
     assertThat(specs.get("shop_web").hasUpdate()).isTrue();
+  }
+
+  @Test
+  void onlyAnOrderKeepsAServiceVerified() throws IOException {
+    Map<String, ServiceSpec> specs = deploy("""
+        services:
+          order: {image: x, deploy: {update_config: {order: stop-first}}}
+          more: {image: x, deploy: {update_config: {order: stop-first, parallelism: 1}}}
+          excluded: {image: x, deploy: {update_config: {order: start-first}, labels: {swarmd.deploy.verify: "false"}}}
+        """);
+
+    assertThat(specs.keySet()).filteredOn(name -> DeployLabels.optsIn(specs.get(name))).containsExactly("shop_order");
   }
 
   @Test

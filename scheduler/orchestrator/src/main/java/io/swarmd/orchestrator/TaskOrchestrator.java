@@ -75,7 +75,7 @@ public final class TaskOrchestrator implements ControlLoop {
   @Override
   public Interest interest() {
     return Interest.in(Table.NODE, Table.SERVICE, Table.TASK, Table.RESOURCE)
-        .lookingUp(Table.CLUSTER, Table.EXTENSION, Table.NETWORK);
+        .lookingUp(Table.CLUSTER, Table.EXTENSION, Table.NETWORK, Table.SECRET);
   }
 
   @Override

@@ -27,6 +27,7 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.home.Homes;
+import io.swarmd.store.rules.TaskVerdict;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -54,14 +55,10 @@ record UnpinnedData(Task writer) {
         .filter(own -> VolumeNames.holdsData(own.mount(), service.get()) && Homes.of(task, own.mount(), view).isEmpty()).toList();
     return view.find(Index.TASK_BY_SLOT, Index.slotKey(task.getServiceId(), task.getSlot(), "")).stream()
         .filter(other -> !other.getNodeId().isEmpty())
-        .max(Comparator.comparing(UnpinnedData::isRunning).thenComparing(TaskTime.FIRST_MADE_FIRST))
+        .max(Comparator.comparing((Task other) -> TaskVerdict.asReported(other).runs()).thenComparing(TaskTime.FIRST_MADE_FIRST))
         .filter(last -> last.getStatus().getNodeWasAway() || (hasRun(last) && !Sticky.hasSeveralSlots(service.get())))
         .filter(last -> VolumeWriter.of(last).stream().anyMatch(old -> data.stream().anyMatch(old::sharesFilesWith)))
         .map(UnpinnedData::new);
-  }
-
-  private static boolean isRunning(Task task) {
-    return task.getStatus().getState() == TaskState.RUNNING && TaskStates.wanted(task);
   }
 
   private static boolean hasRun(Task task) {

@@ -2,6 +2,7 @@ package io.swarmd.swarmctl.logs;
 
 import io.grpc.Status;
 import io.swarmd.api.SubscribeLogsRequest;
+import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.FailureReason;
@@ -16,6 +17,8 @@ import java.util.Optional;
 public final class LogTail {
 
   private static final int MAX_LINES = 15;
+  /** Many may be left out, as they only record a deploy's own requests. */
+  private static final int MAX_READ_LINES = 200;
   /** Well above the manager's own limit for a search, so that its result also arrives on a busy machine. */
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -25,14 +28,16 @@ public final class LogTail {
   public static List<String> of(Invocation in, String service, String taskId) {
     SubscribeLogsRequest.Builder request = SubscribeLogsRequest.newBuilder();
     request.getSelectorBuilder().addTaskIds(taskId);
-    request.getOptionsBuilder().setTail(-MAX_LINES - 1);
-    request.getPastBuilder().addServiceNames(service).getSearchBuilder().setTaskId(taskId).setLimit(MAX_LINES);
+    request.getOptionsBuilder().setTail(-MAX_READ_LINES - 1);
+    request.getPastBuilder().addServiceNames(service).getSearchBuilder().setTaskId(taskId).setLimit(MAX_READ_LINES);
     List<String> lines = new ArrayList<>();
     Status end = read(in, request.build(), taskId, lines);
     // A node that reconnects ends its streams, which the manager reports as UNKNOWN. A new subscription waits for the node.
     if (lines.isEmpty() && end.getCode() == Status.Code.UNKNOWN) {
       end = read(in, request.build(), taskId, lines);
     }
+    lines.removeIf(line -> line.contains(DeployLabels.USER_AGENT));
+    lines.subList(0, Math.max(0, lines.size() - MAX_LINES)).clear();
     if (lines.isEmpty()) {
       return end.isOk() ? List.of() : List.of("Its log is unavailable: " + FailureReason.of(end));
     }

@@ -37,6 +37,7 @@ import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.network.FixedAddresses;
 import io.swarmd.model.port.HostAddresses;
+import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.stack.DeploySpecs;
@@ -185,6 +186,10 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
   /** Adds what Docker's API has no field for. Labels in the file win, as they were written for clusters. */
   private void ownLabels(ServiceSpec.Builder spec) {
     Map<String, String> given = service.deploy().labels();
+    // A spec cannot show that the other update settings are only defaults.
+    if (spec.hasUpdate() && service.deploy().updateConfig().filter(Deploy.Update::hasOnlyOrder).isPresent()) {
+      spec.getAnnotationsBuilder().putLabels(DeployLabels.VERIFY, given.getOrDefault(DeployLabels.VERIFY, "true"));
+    }
     SettingLabels.of(project, service, problems).forEach((label, value) ->
         spec.getAnnotationsBuilder().putLabels(label, given.getOrDefault(label, value)));
     spec.getAnnotationsBuilder().putAllLabels(new GroupLabels(project).of(service, problems));

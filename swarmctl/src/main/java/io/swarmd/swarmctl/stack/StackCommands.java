@@ -54,6 +54,8 @@ public final class StackCommands {
       Flag.toggle("--keep-data", "pin volumes already in use to the nodes where their services run");
   static final Flag VERIFY = Flag.toggle("--verify",
       "from now on, keep the old version until the new one works, and restore it after a failure; the default for new stacks");
+  static final Flag ACCEPT =
+      Flag.toggle("--accept-changes", "for this deploy, accept new versions with other ports or responses than the old ones");
   static final Flag LOGIN = Flag.toggle("--with-registry-auth", "send docker's registry credentials to nodes");
 
   static final Flag RESOLVE = Flag.text("--resolve-image", "always",
@@ -100,8 +102,8 @@ public final class StackCommands {
         // Lambdas, as method references would load the module that reads files at each start.
         Command.of("deploy", "Deploy or update a stack from Compose files", "<stack>",
             ArgumentRule.one("stack missing", "deploy command takes exactly 1 argument"),
-            Flag.together(List.of(FILES, PROFILES, ENV_FILES, PRUNE, DRY_RUN, SEND_FILES, KEEP_DATA, VERIFY, RESOLVE, LOGIN),
-                Progress.FLAGS, List.of(RevisionProgress.WAIT_STABLE, QUIET)),
+            Flag.together(List.of(FILES, PROFILES, ENV_FILES, PRUNE, DRY_RUN, SEND_FILES, KEEP_DATA, VERIFY, ACCEPT, RESOLVE,
+                LOGIN), Progress.FLAGS, List.of(RevisionProgress.WAIT_STABLE, QUIET)),
             in -> ComposeFiles.deploy(in))
             .alias("up"),
         Command.of("config", "Print the merged Compose files in long form", "",

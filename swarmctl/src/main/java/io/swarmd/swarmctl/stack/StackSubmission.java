@@ -41,7 +41,7 @@ final class StackSubmission {
   StackSubmission(Invocation in, Project project) {
     this.in = in;
     this.project = project;
-    this.options = RevisionProgress.options(in);
+    this.options = RevisionProgress.options(in).toBuilder().setAcceptChanges(in.on(StackCommands.ACCEPT.name())).build();
   }
 
   /** The first call of a deploy. If that changes nothing, the response answers all others. */

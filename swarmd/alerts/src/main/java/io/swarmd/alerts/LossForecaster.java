@@ -93,7 +93,7 @@ final class LossForecaster {
     MountedVolumes.dataOn(node, view).stream().map(LocalVolume::getName).filter(this::isSelected)
         .forEach(volume -> effects.add(hasBackup(volume) ? Code.DATA_WITH_BACKUP : Code.DATA_WITHOUT_BACKUP, volume));
     if (nodes.size() > 1) {
-      Map<String, List<Task>> tasks = view.find(Index.TASK_BY_NODE, node.getId()).stream().filter(NodeFailures::serves)
+      Map<String, List<Task>> tasks = view.find(Index.TASK_BY_NODE, node.getId()).stream().filter(NodeFailures::isRunningReplica)
           .collect(Collectors.groupingBy(Task::getServiceId));
       services.forEach((id, service) -> effectsOn(service, tasks.getOrDefault(id, List.of()), node)
           .forEach(code -> effects.add(code, Table.SERVICE.objectName(service))));

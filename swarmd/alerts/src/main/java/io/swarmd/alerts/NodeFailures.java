@@ -3,17 +3,16 @@ package io.swarmd.alerts;
 import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
-import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.LossEffect.Code;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.service.NodeLoss;
-import io.swarmd.model.task.TaskStates;
 import io.swarmd.scheduler.waiting.DrainPreview;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.rules.TaskVerdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -57,14 +56,14 @@ final class NodeFailures {
         || Duration.between(createdAt, now).abs().toSeconds() < (long) size * nodeLimit() / OBJECTS_READ_PER_SECOND;
   }
 
-  static boolean serves(Task task) {
-    return TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING && !task.hasJobIteration();
+  static boolean isRunningReplica(Task task) {
+    return TaskVerdict.asReported(task).runs() && !task.hasJobIteration();
   }
 
   /** The nodes on which a service runs. */
   Set<String> nodesOf(Service service) {
     return nodesByService.computeIfAbsent(service.getId(), id -> view.find(Index.TASK_BY_SERVICE, id).stream()
-        .filter(NodeFailures::serves).map(Task::getNodeId)
+        .filter(NodeFailures::isRunningReplica).map(Task::getNodeId)
         .filter(node -> !view.get(Table.NODE, node).map(NodeFitness::down).orElse(true)).collect(Collectors.toSet()));
   }
 

@@ -109,7 +109,7 @@ final class SwarmStatuses {
 
   private static boolean runsOnlyOn(Set<String> nodeIds, String serviceId, StoreView view) {
     List<String> used =
-        view.find(Index.TASK_BY_SERVICE, serviceId).stream().filter(NodeFailures::serves).map(Task::getNodeId).toList();
+        view.find(Index.TASK_BY_SERVICE, serviceId).stream().filter(NodeFailures::isRunningReplica).map(Task::getNodeId).toList();
     return !used.isEmpty() && nodeIds.containsAll(used);
   }
 

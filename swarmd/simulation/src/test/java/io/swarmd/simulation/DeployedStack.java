@@ -15,6 +15,7 @@ import io.swarmd.api.TaskSpec;
 import io.swarmd.api.v1.ApplyStackRequest;
 import io.swarmd.api.v1.ApplyStackResponse;
 import io.swarmd.api.v1.RollBackStackRequest;
+import io.swarmd.api.v1.RouteRequest;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.route.Route;
@@ -39,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -52,7 +54,17 @@ final class DeployedStack {
   static final int PORT = 8080;
 
   enum Program {
-    GOOD, SLOW, CRASHES, CRASHES_SOON, CRASHES_LATE, WRONG_PORT, ERRORS, WORKER, JOB, LONG_JOB, FAILING_JOB;
+    GOOD, SLOW, CRASHES, CRASHES_SOON, CRASHES_LATE, WRONG_PORT, ERRORS, WORKER, JOB, LONG_JOB, FAILING_JOB,
+    /** Responds with 400. */
+    WRONG_HOST,
+    /** Responds with 503 for 30 s. */
+    LOADING,
+    /** Only /cart fails. */
+    BROKEN_CART,
+    /** These two speak no HTTP. */
+    FAST_CGI, FAST_CGI_ERRORS,
+    /** Passes requests to the service "app". */
+    PROXY;
 
     static Program of(TaskSpec task) {
       return valueOf(task.getContainer().getImage().replaceAll(".*-", ""));
@@ -79,9 +91,13 @@ final class DeployedStack {
   /** By service, the seconds in which no task had traffic, or one that does not work had. */
   final Map<String, Integer> outages = new TreeMap<>();
   final List<Task> started = new ArrayList<>();
+  /** The services whose tasks have got HTTP requests. */
+  final Set<String> requested = new TreeSet<>();
+  /** Whether a service outside the swarm is down, which all working programs need. */
+  boolean isProviderDown;
   private final Map<String, Instant> startTimes = new HashMap<>();
   private Set<String> runningJobs = Set.of();
-  private int requests;
+  private int submissions;
 
   DeployedStack(long seed, int managers) {
     swarm = new OutageCluster(seed, managers, 1);
@@ -92,9 +108,9 @@ final class DeployedStack {
       return Optional.of(task).filter(_ -> Stack.of(task.getServiceAnnotations()).equals(NAME))
           .flatMap(_ -> Program.of(task.getSpec()).exit());
     }));
-    swarm.cluster.managers().forEach(manager -> manager.setTaskProbes((task, labels) ->
+    swarm.cluster.managers().forEach(manager -> manager.setTaskProbes((task, requests) ->
         swarm.cluster.network().call(manager.place(), task.getNodeId(), () -> swarm.node(task.getNodeId()).isRunning()
-            ? CompletableFuture.completedFuture(Optional.of(served(task, labels)))
+            ? CompletableFuture.completedFuture(Optional.of(served(task, requests)))
             : CompletableFuture.failedFuture(Status.UNAVAILABLE.asRuntimeException()))));
   }
 
@@ -106,14 +122,36 @@ final class DeployedStack {
     return !task.getNodeId().isEmpty() && swarm.node(task.getNodeId()).machine().running().contains(task.getId());
   }
 
-  private Served served(Task task, Annotations labels) {
+  private Served served(Task task, List<RouteRequest> requests) {
     Program program = Program.of(task.getSpec());
-    if (!runs(task) || program == Program.WORKER
-        || (program == Program.SLOW && swarm.environment.now().isBefore(startTimes.get(task.getId()).plusSeconds(30)))) {
+    if (!runs(task) || program == Program.WORKER || (program == Program.SLOW && isYoung(task))) {
       return new Served(Set.of(), Map.of());
     }
-    return program == Program.WRONG_PORT ? new Served(Set.of(PORT + 1), Map.of()) : new Served(Set.of(PORT),
-        Route.names(labels).stream().collect(Collectors.toMap(route -> route, _ -> program == Program.ERRORS ? 500 : 200)));
+    int port = program == Program.WRONG_PORT ? PORT + 1 : PORT;
+    requests.forEach(_ -> requested.add(key(task.getServiceAnnotations())));
+    boolean speaksHttp = program != Program.FAST_CGI && program != Program.FAST_CGI_ERRORS;
+    return new Served(Set.of(port), requests.stream().filter(request -> speaksHttp && request.getPort() == port)
+        .collect(Collectors.toMap(RouteRequest::getRoute, request -> status(task, request.getPath()))));
+  }
+
+  private boolean isYoung(Task task) {
+    return swarm.environment.now().isBefore(startTimes.get(task.getId()).plusSeconds(30));
+  }
+
+  int status(Task task, String path) {
+    return switch (Program.of(task.getSpec())) {
+      case PROXY -> serving("app").filter(this::runs).map(app -> status(app, path)).orElse(502);
+      case ERRORS, FAST_CGI_ERRORS -> 500;
+      case WRONG_HOST -> 400;
+      case LOADING -> isYoung(task) ? 503 : 200;
+      case BROKEN_CART -> path.equals("/cart") ? 500 : 200;
+      default -> isProviderDown ? 500 : 200;
+    };
+  }
+
+  Optional<Task> serving(String key) {
+    return view().service(NAME + "_" + key).flatMap(service -> new ServiceTasks(service, swarm.view()).serving().stream()
+        .findFirst());
   }
 
   /** "web" has a route, "db" a volume, and "migrate" is a job. */
@@ -140,7 +178,7 @@ final class DeployedStack {
 
   ApplyStackRequest.Builder request(ServiceSpec.Builder... specs) {
     ApplyStackRequest.Builder request = ApplyStackRequest.newBuilder().setStack(NAME).setPrune(true);
-    request.getOptionsBuilder().setRequestId("request-" + ++requests);
+    request.getOptionsBuilder().setRequestId("request-" + ++submissions);
     Stream.of(specs).forEach(spec -> request.addServicesBuilder().setSpec(spec));
     return request;
   }
@@ -221,7 +259,7 @@ final class DeployedStack {
   private boolean works(Service service) {
     List<Task> serving = new ServiceTasks(service, swarm.view()).serving();
     return !serving.isEmpty() && serving.stream().allMatch(task -> Program.of(task.getSpec()) == Program.WORKER
-        || (served(task, task.getServiceAnnotations()).ports().contains(PORT) && Program.of(task.getSpec()) != Program.ERRORS));
+        || (served(task, List.of()).ports().contains(PORT) && status(task, "/") == 200));
   }
 
   private void checkJobs() {

@@ -105,9 +105,9 @@ public final class StacksService extends StacksGrpc.StacksImplBase {
   }
 
   private static void redact(StackRevision.Builder revision) {
-    revision.clearSteps().clearNotes();
+    revision.clearSteps().clearNotes().clearWarnings();
     if (revision.hasFailure()) {
-      revision.getFailureBuilder().setMessage(VisibleFields.withoutOutput(revision.getFailure().getMessage()));
+      revision.getFailureBuilder().clearResponse().setMessage(VisibleFields.withoutOutput(revision.getFailure().getMessage()));
     }
   }
 

@@ -14,6 +14,10 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.swarmd.api.EndpointSpec;
+import io.swarmd.api.Mount;
+import io.swarmd.model.reason.RunningMessage;
+import io.swarmd.model.route.Route;
 import io.swarmd.store.ControlLoop;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +27,9 @@ import java.util.stream.Stream;
 @ArchTag("longer")
 @AnalyzeClasses(packages = "io.swarmd", importOptions = ImportOption.DoNotIncludeTests.class)
 class LayeringTest {
+
+  private static final String[] USERS_OF_RULES = {"io.swarmd.stacks..", "io.swarmd.orchestrator..", "io.swarmd.scheduler..",
+      "io.swarmd.controlapi..", "io.swarmd.leader..", "io.swarmd.alerts..", "io.swarmd.store.move..", "io.swarmd.store.home.."};
 
   /** The packages in the folders between {@code core/} and {@code swarmd/}: the parts. */
   private static final String[] PARTS = {
@@ -187,6 +194,21 @@ class LayeringTest {
   @ArchTest static final ArchRule modelIsPure =
       noClasses().that().resideInAPackage("io.swarmd.model..")
           .should().dependOnClassesThat().resideInAnyPackage("io.swarmd.store..", "io.swarmd.identity..", "java.util.concurrent..", "io.grpc..");
+
+  @ArchTest static final ArchRule onlyTheVerdictSaysWhetherATaskIsDown =
+      noClasses().that().resideInAnyPackage(USERS_OF_RULES)
+          .should().callMethod(RunningMessage.class, "isDown")
+          .because("TaskVerdict defines whether a task serves");
+
+  @ArchTest static final ArchRule onlyTheTraitsFindThePortOfARoute =
+      noClasses().that().resideInAnyPackage(USERS_OF_RULES)
+          .should().callMethod(Route.class, "portIn", EndpointSpec.class)
+          .because("ServiceTraits defines the ports of a service");
+
+  @ArchTest static final ArchRule deploysAndMovesDoNotClassifyMounts =
+      noClasses().that().resideInAnyPackage("io.swarmd.stacks..", "io.swarmd.store.move..", "io.swarmd.orchestrator.rebalance..")
+          .should().callMethod(Mount.class, "getReadonly")
+          .because("MountKind defines what is data");
 
   @ArchTest static final ArchRule nothingAboveTheWireReadsTheRealClock =
       noClasses().that().resideInAnyPackage("io.swarmd.orchestrator..", "io.swarmd.scheduler..", "io.swarmd.allocator..",

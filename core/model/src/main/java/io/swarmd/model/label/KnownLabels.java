@@ -173,12 +173,16 @@ public final class KnownLabels {
       rollout(RolloutPolicy.KEEP_OLD, "`10m`", "how long to keep the old tasks of a blue-green update"),
       rollout(RolloutPolicy.PROMOTE, "`true`", "promotes the waiting version; is not stored"),
 
-      service(DeployLabels.VERIFY, "`false`", "excludes it from the [verification of deploys](../services/deploys.md)")
+      service(DeployLabels.VERIFY, "`false`, `true`",
+          "excludes it from the [verification of deploys](../services/deploys.md), or includes it despite its update config")
           .members(FREE).since(Release.SIXTH, NOBODY)
           .rejectedUnless(KnownLabels::isBoolean, "is neither true nor false"),
       service(DeployLabels.TIMEOUT, "`10m`", "how long a new version may take to serve; the default is 3 minutes")
           .members(FREE).since(Release.SIXTH, NOBODY)
           .rejectedUnless(value -> DeployLabels.parseTimeout(value).isPresent(), "is not a duration such as 90s or 10m"),
+      service(DeployLabels.PATH, "`/health`, `none`", "the path that deploys request from its tasks; the default is `/`")
+          .members(FREE).since(Release.SEVENTH, NOBODY)
+          .rejectedUnless(DeployLabels::isPath, "is neither none nor a path such as /health"),
       option(ServiceOption.SHARED_VOLUMES, SWITCH,
           "allows a [second writer](../services/local-volumes.md#second-writers) on its volumes")
           .since(Release.FIFTH, NOBODY).unversioned(),

@@ -1,11 +1,17 @@
 package io.swarmd.model.stack;
 
+import com.google.protobuf.Timestamp;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.DeployFailure;
 import io.swarmd.api.v1.DeployStep;
 import io.swarmd.api.v1.DiffStackResponse;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.model.history.SpecDifference;
+import io.swarmd.model.rollout.DeployLabels;
+import io.swarmd.model.time.Durations;
+import io.swarmd.model.time.WireTime;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -17,7 +23,7 @@ public final class RevisionText {
   private RevisionText() {}
 
   public static String state(StackRevision revision) {
-    return revision.getState().name().toLowerCase(Locale.ROOT);
+    return revision.getUnverified() ? "unverified" : revision.getState().name().toLowerCase(Locale.ROOT);
   }
 
   public static String changes(StackRevision revision) {
@@ -31,6 +37,13 @@ public final class RevisionText {
   public static String detail(StackRevision revision) {
     if (revision.hasFailure()) {
       return revision.getFailure().getMessage() + (revision.getRestored() ? "; " + restoration(revision) : "");
+    }
+    if (!StackRecord.isActive(revision)) {
+      List<String> remarks = new ArrayList<>(revision.getWarningsList());
+      if (revision.getRolledBackBy() != 0) {
+        remarks.addFirst("rolled back by revision " + revision.getRolledBackBy());
+      }
+      return String.join("; ", remarks);
     }
     return revision.getWaitMessage().isEmpty() && !revision.getWaitsFor().isEmpty() ? "waiting for " + revision.getWaitsFor()
         : revision.getWaitMessage();
@@ -47,8 +60,50 @@ public final class RevisionText {
     if (step.getNoOverlapReason().isEmpty()) {
       return Optional.empty();
     }
-    return Optional.of("Service " + step.getName() + (step.getVerified() ? " stops before its new version starts: "
-        : " is not verified: ") + step.getNoOverlapReason());
+    String method = step.getStartsFirst() ? "gets traffic before it is verified" : "stops before its new version starts";
+    return Optional.of("Service " + step.getName() + " " + (step.getVerified() ? method : "is not verified") + ": "
+        + step.getNoOverlapReason());
+  }
+
+  /** What the deploy has checked; empty unless it has replaced the tasks of this service and verified them. */
+  public static Optional<String> checked(DeployStep step) {
+    return step.getChecksCount() == 0 || step.getProgress() != DeployStep.Progress.DONE ? Optional.empty()
+        : Optional.of("Checked " + step.getName() + ": " + String.join("; ", step.getChecksList()));
+  }
+
+  /** How long the new version of a service ran before the deploy failed; empty if it was not verified, or never started. */
+  public static Optional<String> exposure(StackRevision failed, DeployStep step) {
+    if (!step.getVerified() || !step.hasStartedAt() || !failed.getFailure().hasAt()) {
+      return Optional.empty();
+    }
+    Timestamp failure = failed.getFailure().getAt();
+    if (step.getOverlaps()) {
+      return Optional.of("The new version of " + step.getName() + (step.hasDoneAt()
+          ? " had traffic for " + between(step.getDoneAt(), failure) + "."
+          : " ran next to the old one for up to " + between(step.getStartedAt(), failure) + ", without traffic."));
+    }
+    return Optional.of("Service " + step.getName() + " was down or ran the new version for "
+        + between(step.getStartedAt(), failed.getRestored() ? failed.getEndedAt() : failure) + ".");
+  }
+
+  private static String between(Timestamp start, Timestamp end) {
+    Duration time = Duration.between(WireTime.instant(start), WireTime.instant(end));
+    return Durations.format(Duration.ofSeconds(Math.max(1, Math.ceilDiv(time.toMillis(), 1000))));
+  }
+
+  /** How to deploy a version that the verification has rejected wrongly. */
+  public static Optional<String> wayOut(StackRevision failed) {
+    String optOut = "To deploy " + failed.getFailure().getService() + " unverified, set the label " + DeployLabels.VERIFY
+        + "=false.";
+    String accept = failed.getAcceptsChanges() || failed.getRollbackTo() != 0 ? optOut
+        : "If this change is intended, deploy with --accept-changes.";
+    boolean isVerified = StackRecord.step(failed, failed.getFailure().getService()).filter(DeployStep::getVerified).isPresent();
+    return Optional.ofNullable(switch (failed.getFailure().getReason()) {
+      case NOT_SERVING -> accept + " If it needs longer to start, set the label " + DeployLabels.TIMEOUT + ".";
+      case ERROR_BURST -> accept;
+      case TASK_EXITED -> isVerified ? optOut : null;
+      default -> null;
+    });
   }
 
   /** @param compare finds the differences of a service that both revisions have */

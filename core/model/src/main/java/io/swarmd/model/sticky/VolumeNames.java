@@ -7,6 +7,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.Stack;
+import io.swarmd.model.storage.MountKind;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -129,8 +130,7 @@ public final class VolumeNames {
 
   /** Whether the service would lose what it has written to this mount by changing its node, as far as the spec shows. */
   public static boolean holdsData(Mount mount, ServiceSpec service) {
-    return !mount.getReadonly() && !mount.getSource().isEmpty() && followsHome(mount, service)
-        && !(mount.getType() == Mount.Type.BIND && HostPaths.isSystem(mount.getSource()));
+    return MountKind.of(mount, service) == MountKind.LOCAL_DATA;
   }
 
   /** The names whose homes apply to a service. */

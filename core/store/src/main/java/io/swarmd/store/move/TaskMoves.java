@@ -3,12 +3,10 @@ package io.swarmd.store.move;
 import io.swarmd.api.Meta;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeSpec;
-import io.swarmd.api.PortConfig;
 import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
-import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateConfig.UpdateOrder;
 import io.swarmd.api.v1.TaskMove.Step;
 import io.swarmd.model.drift.EffectiveService;
@@ -18,17 +16,12 @@ import io.swarmd.model.node.Evacuations;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.placement.NodeRules;
 import io.swarmd.model.restart.RestartRule;
-import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.rollout.TaskRole;
-import io.swarmd.model.route.Route;
 import io.swarmd.model.service.NodeLoss;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.sticky.PlacementGroup;
-import io.swarmd.model.sticky.Sticky;
-import io.swarmd.model.sticky.VolumeNames;
-import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.UpdateRule;
@@ -38,7 +31,9 @@ import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
 import io.swarmd.store.home.Homes;
 import io.swarmd.store.route.LastProxy;
-import io.swarmd.store.stack.OverlapObstacles;
+import io.swarmd.store.rules.OverlapObstacles;
+import io.swarmd.store.rules.ServiceTraits;
+import io.swarmd.store.rules.TaskVerdict;
 import io.swarmd.store.stack.StoredStacks;
 import java.time.Duration;
 import java.time.Instant;
@@ -60,20 +55,10 @@ public final class TaskMoves {
 
   /** Whether its replacement can be created while it runs. Only a drain takes a task away from data that has no home. */
   public static boolean isMovable(Task task, Node node, StoreView view) {
-    return isRunning(task) && view.get(Table.SERVICE, task.getServiceId()).map(EffectiveService::of)
+    return TaskVerdict.asReported(task).runs() && view.get(Table.SERVICE, task.getServiceId()).map(EffectiveService::of)
         .filter(service -> ServiceMode.of(service) == ServiceMode.REPLICATED && TaskRole.of(service, task).getsTraffic())
         .filter(service -> !isBound(task, service) && !Homes.keepsData(task, view))
-        .filter(_ -> NodeFitness.drained(node) || !hasData(task, view)).isPresent();
-  }
-
-  public static boolean isRunning(Task task) {
-    return TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING;
-  }
-
-  public static boolean hasData(Task task, StoreView view) {
-    return Sticky.isOn(view.get(Table.SERVICE, task.getServiceId())) || !Homes.of(task, view).isEmpty()
-        || task.getVolumesCount() > 0
-        || VolumeWriter.of(task).stream().anyMatch(writer -> VolumeNames.holdsData(writer.mount(), writer.spec()));
+        .filter(_ -> NodeFitness.drained(node) || !ServiceTraits.hasData(task, view)).isPresent();
   }
 
   private static boolean isBound(Task task, Service service) {
@@ -103,14 +88,14 @@ public final class TaskMoves {
         || RolloutPolicy.of(spec).filter(RolloutPolicy::blueGreen).isPresent()) {
       return Step.VERIFYING;
     }
-    boolean isVerified = !spec.hasUpdate() && !DeployLabels.optsOut(spec) && RolloutPolicy.of(spec).isEmpty()
+    ServiceTraits traits = new ServiceTraits(service, view);
+    boolean isVerified = traits.ownUpdateRules().isEmpty()
         && StoredStacks.history(view, Stack.of(spec.getAnnotations())).filter(stack -> stack.getVerify().getValue()).isPresent();
-    if (!isVerified || OverlapObstacles.ofSpec(spec, view).or(() -> OverlapObstacles.ofNode(source)).isPresent()) {
+    if (!isVerified || traits.chosenOrder().isPresent()
+        || OverlapObstacles.ofSpec(spec, view).or(() -> OverlapObstacles.ofNode(source)).isPresent()) {
       return Step.STOP_FIRST;
     }
-    boolean declaresPort = Route.of(spec.getAnnotations()).stream().anyMatch(route -> route.redirect().isEmpty())
-        || spec.getEndpoint().getPortsList().stream().anyMatch(port -> port.getProtocol() == PortConfig.Protocol.TCP);
-    return declaresPort ? Step.VERIFYING : Step.UNDECIDED;
+    return traits.declaredPorts().isEmpty() ? Step.UNDECIDED : Step.VERIFYING;
   }
 
   /** Whether the task is a replacement that must get no traffic. */

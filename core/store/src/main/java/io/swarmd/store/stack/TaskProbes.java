@@ -1,7 +1,8 @@
 package io.swarmd.store.stack;
 
-import io.swarmd.api.Annotations;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.RouteRequest;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -14,18 +15,23 @@ public interface TaskProbes {
   TaskProbes NONE = (_, _) -> CompletableFuture.completedFuture(Optional.empty());
 
   /**
-   * What a task served when its node checked. Both are empty if it has exited.
+   * What a task served when its node checked. All are empty if it has exited.
    *
    * @param ports the TCP ports on which it listens, except those that only the task itself can reach
-   * @param statuses by the name of a route, the HTTP status of a GET request; absent if the task sent no response in time
+   * @param statuses by the key of a request, its HTTP status; absent if the task sent no response in time
+   * @param bodies by the same key, the start of an error page
    */
-  record Served(Set<Integer> ports, Map<String, Integer> statuses) {}
+  record Served(Set<Integer> ports, Map<String, Integer> statuses, Map<String, String> bodies) {
+
+    public Served(Set<Integer> ports, Map<String, Integer> statuses) {
+      this(ports, statuses, Map.of());
+    }
+  }
 
   /**
    * Fails if the node does not respond.
    *
-   * @param service the labels with the routes to request, as a proxy would
    * @return empty if the node cannot check tasks, like a stock Engine or an earlier release
    */
-  CompletableFuture<Optional<Served>> probe(Task task, Annotations service);
+  CompletableFuture<Optional<Served>> probe(Task task, List<RouteRequest> requests);
 }

@@ -17,6 +17,7 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.move.TaskMoves;
+import io.swarmd.store.rules.TaskVerdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -87,8 +88,11 @@ final class Evacuator {
   }
 
   private Stream<Task> tasks(StoreView view) {
-    return nodes.stream().flatMap(id -> view.find(Index.TASK_BY_NODE, id).stream())
-        .filter(task -> TaskMoves.isRunning(task) && task.getSlot() != 0);
+    return nodes.stream().flatMap(id -> view.find(Index.TASK_BY_NODE, id).stream()).filter(Evacuator::isRunningReplica);
+  }
+
+  private static boolean isRunningReplica(Task task) {
+    return TaskVerdict.asReported(task).runs() && task.getSlot() != 0;
   }
 
   void begin(Service service, StoreView view, Instant now) {
@@ -101,7 +105,8 @@ final class Evacuator {
     // A verified deploy starts all new tasks at once, too.
     boolean allAtOnce = overlaps && !service.getSpec().hasUpdate();
     int limit = Math.min(RebalancePlan.MAX_MOVES, allAtOnce ? Integer.MAX_VALUE : UpdateRule.of(service).parallelism());
-    List<Task> next = tasks(view).filter(task -> task.getServiceId().equals(service.getId()))
+    List<Task> next = view.find(Index.TASK_BY_SERVICE, service.getId()).stream()
+        .filter(task -> nodes.contains(task.getNodeId()) && isRunningReplica(task))
         .sorted(Comparator.comparingLong(Task::getSlot)).filter(task -> canBegin(service, task, view))
         .limit(Math.max(0, limit - inProgress.size())).toList();
     for (Task old : next) {

@@ -12,6 +12,7 @@ import io.swarmd.orchestrator.slot.Slots;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.move.TaskMoves;
+import io.swarmd.store.rules.TaskVerdict;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Function;
@@ -82,7 +83,7 @@ enum MoveStep {
     if (step != Step.UNDECIDED && newcomer.getDesiredState() == TaskState.READY) {
       return START;
     }
-    return step == Step.START_FIRST && TaskMoves.isRunning(newcomer) ? TAKE_OVER : WAIT;
+    return step == Step.START_FIRST && TaskVerdict.of(newcomer, view).serves() ? TAKE_OVER : WAIT;
   }
 
   private static boolean hasUsableNode(Task task, StoreView view) {

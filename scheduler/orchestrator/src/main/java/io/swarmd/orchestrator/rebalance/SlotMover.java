@@ -27,8 +27,8 @@ import io.swarmd.orchestrator.work.Writes;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
-import io.swarmd.store.move.TaskMoves;
 import io.swarmd.store.ordered.Multimaps;
+import io.swarmd.store.rules.TaskVerdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -134,7 +134,7 @@ final class SlotMover {
 
   private static boolean isInProgress(Collection<Task> slot) {
     return MovingSlot.recorded(slot).isPresent() || slot.stream()
-        .anyMatch(task -> task.hasMove() && TaskStates.wanted(task) && TaskStates.onAgent(task) && !TaskMoves.isRunning(task));
+        .anyMatch(task -> task.hasMove() && TaskStates.onAgent(task) && TaskVerdict.asReported(task) == TaskVerdict.STARTING);
   }
 
   void advance(Instant now) {

@@ -14,7 +14,8 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.move.TaskMoves;
-import io.swarmd.store.stack.OverlapObstacles;
+import io.swarmd.store.rules.OverlapObstacles;
+import io.swarmd.store.rules.TaskVerdict;
 import java.util.List;
 
 /** Which services spread out without being asked to (docs/reference/orchestration/evacuations.md). Pure. */
@@ -38,7 +39,8 @@ final class Spreading {
 
   /** Whether its replicas share one node or have begun to spread, and can move without a gap. */
   static boolean applies(Service service, StoreView view) {
-    List<Task> tasks = view.find(Index.TASK_BY_SERVICE, service.getId()).stream().filter(TaskMoves::isRunning).toList();
+    List<Task> tasks = view.find(Index.TASK_BY_SERVICE, service.getId()).stream()
+        .filter(task -> TaskVerdict.asReported(task).runs()).toList();
     boolean isDue = tasks.stream().map(Task::getNodeId).distinct().count() == 1
         || tasks.stream().anyMatch(task -> task.getMove().getSpreads());
     return isDue && OverlapObstacles.ofSpec(service.getSpec(), view).isEmpty()

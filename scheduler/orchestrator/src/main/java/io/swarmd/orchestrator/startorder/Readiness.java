@@ -3,7 +3,6 @@ package io.swarmd.orchestrator.startorder;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
-import io.swarmd.api.TaskState;
 import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.drift.TaskDrift;
 import io.swarmd.model.node.NodeFitness;
@@ -21,6 +20,7 @@ import io.swarmd.orchestrator.work.GlobalNodes;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.rules.TaskVerdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -107,17 +107,11 @@ public final class Readiness {
       boolean complete = dependency.condition() == Condition.SERVICE_COMPLETED_SUCCESSFULLY;
       long wanted = complete ? all() : concurrency();
       long ready = slots(complete ? TaskStates::completed
-          : task -> isUp(task) || mode.job() && TaskStates.completed(task));
+          : task -> TaskVerdict.of(task, view).serves() || mode.job() && TaskStates.completed(task));
       Optional<String> failure = ready < wanted ? failure() : Optional.empty();
       return ready >= wanted || !dependency.required() && failure.isPresent() ? Optional.empty()
           : Optional.of(name + ": " + ready + " of " + wanted + (complete ? " completed" : " healthy")
               + failure.map(reason -> ", the last one failed: " + reason).orElse(""));
-    }
-
-    /** Managers cannot know whether the image has a health check when the service defines none. */
-    private boolean isUp(Task task) {
-      return TaskStates.wanted(task) && TaskStates.observed(task) == TaskState.RUNNING_VALUE
-          && view.get(Table.NODE, task.getNodeId()).filter(NodeFitness::down).isEmpty();
     }
 
     private long slots(Predicate<Task> counts) {

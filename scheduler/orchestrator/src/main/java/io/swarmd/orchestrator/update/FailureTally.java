@@ -5,10 +5,10 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.UpdateConfig.FailureAction;
-import io.swarmd.model.reason.RunningMessage;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.Survival;
 import io.swarmd.model.update.UpdateRule;
+import io.swarmd.store.rules.TaskVerdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -58,7 +58,7 @@ final class FailureTally {
     if (isRunning && status.hasTimestamp()) {
       startedOnNode.putIfAbsent(task.getId(), WireTime.instant(status.getTimestamp()));
     }
-    if (isRunning && (Survival.isUnconfirmed(task, rule.watch()) || RunningMessage.of(status).isDown())) {
+    if (isRunning && (Survival.isUnconfirmed(task, rule.watch()) || TaskVerdict.asReported(task) == TaskVerdict.DOWN)) {
       unconfirmed.add(task.getId());
     } else {
       unconfirmed.remove(task.getId());

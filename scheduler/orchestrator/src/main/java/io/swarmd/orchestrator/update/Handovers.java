@@ -25,6 +25,8 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.home.Homes;
 import io.swarmd.store.release.UpgradeGate;
+import io.swarmd.store.rules.ServiceTraits;
+import io.swarmd.store.rules.TaskVerdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -60,12 +62,8 @@ public final class Handovers {
   /** Whether a stop-first update prepares the new task while one of the old ones keeps running. */
   static boolean canPrepare(Task next, Collection<Task> old, StoreView view) {
     // An older leader would start the new task next to the old one.
-    return old.stream().anyMatch(task -> serves(task) && !isExclusive(task)) && !isExclusive(next)
+    return old.stream().anyMatch(task -> TaskVerdict.asReported(task).runs() && !isExclusive(task)) && !isExclusive(next)
         && UpgradeGate.isOpen(view, Release.FIFTH);
-  }
-
-  private static boolean serves(Task task) {
-    return TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING;
   }
 
   /** With two such tasks in a slot, the new one would get no node, or not the best one. */
@@ -84,7 +82,8 @@ public final class Handovers {
       return true;
     }
     boolean stopsFirst = UpdateRule.of(service).order() != UpdateOrder.START_FIRST;
-    Optional<Task> old = tasks.stream().filter(task -> serves(task) && !task.getId().equals(next.getId())).findFirst();
+    Optional<Task> old = tasks.stream().filter(task -> TaskVerdict.asReported(task).runs())
+        .filter(task -> !task.getId().equals(next.getId())).findFirst();
     if (old.isEmpty()) {
       return !awaitStop(next, tasks, stopsFirst, view, now);
     }
@@ -121,12 +120,16 @@ public final class Handovers {
 
   /** Delays the start if a task of the slot is still stopping, and returns whether it did. Writers are never given up on. */
   private boolean awaitStop(Task next, Collection<Task> tasks, boolean stopsFirst, StoreView view, Instant now) {
-    Optional<Task> stopping = tasks.stream().filter(task -> isStopping(task, view)).findFirst()
-        .filter(_ -> (stopsFirst && !starts.hasGivenUp(next.getId())) || Homes.keepsData(next, view));
-    if (stopping.isPresent()) {
+    Optional<Task> stopping = tasks.stream().filter(task -> isStopping(task, view)).findFirst();
+    if (stopping.isEmpty()) {
+      return false;
+    }
+    boolean waits = Homes.keepsData(next, view)
+        || (stopsFirst && (!starts.hasGivenUp(next.getId()) || ServiceTraits.hasData(next, view)));
+    if (waits) {
       starts.add(DelayedStart.of(next, Slot.of(next), Duration.ZERO, stopping, now), view);
     }
-    return stopping.isPresent();
+    return waits;
   }
 
   private static boolean isStopping(Task task, StoreView view) {

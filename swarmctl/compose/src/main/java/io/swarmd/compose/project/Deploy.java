@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The replicas, placement and update settings of a service.
@@ -30,6 +31,11 @@ public record Deploy(
     static Update read(Attributes update) {
       return new Update(update.number("parallelism"), update.duration("delay"), update.text("failure_action"),
           update.duration("monitor"), update.decimal("max_failure_ratio"), update.text("order"));
+    }
+
+    public boolean hasOnlyOrder() {
+      return order.isPresent()
+          && Stream.of(parallelism, delay, failureAction, monitor, maxFailureRatio).allMatch(Optional::isEmpty);
     }
   }
 

@@ -105,7 +105,18 @@ public final class RevisionProgress {
       if (revision.hasFailure()) {
         throw failure(revision);
       }
+      if (Progress.isWanted(in)) {
+        printChecks(revision);
+      }
     }
+  }
+
+  private void printChecks(StackRevision revision) {
+    if (!in.on(Progress.QUIET.name())) {
+      revision.getStepsList().stream().flatMap(step -> RevisionText.checked(step).stream()).map(VisibleText::value)
+          .forEach(in.err()::println);
+    }
+    in.warn(revision.getWarningsList());
   }
 
   private StackRevision read() {
@@ -159,6 +170,9 @@ public final class RevisionProgress {
       return new CommandException("revision " + number + " of stack " + stack + " was superseded: " + message);
     }
     List<String> lines = new ArrayList<>(List.of(message));
+    if (!failure.getResponse().isEmpty()) {
+      lines.add("The response begins: " + VisibleText.value(failure.getResponse()));
+    }
     if (!failure.getTaskId().isEmpty()) {
       lines.addAll(LogTail.of(in, failure.getService(), failure.getTaskId()));
     }
@@ -169,6 +183,7 @@ public final class RevisionProgress {
       lines.add("Not created, updated or removed: " + String.join(", ", skipped));
     }
     revision.getNotesList().forEach(note -> lines.add("Note: " + VisibleText.value(note)));
+    revision.getStepsList().forEach(step -> RevisionText.exposure(revision, step).ifPresent(lines::add));
     if (revision.getRestored()) {
       lines.add("Stack " + stack + " runs revision " + revision.getBase() + ", as before this deploy.");
     } else if (revision.getState() == State.RESTORING) {
@@ -181,6 +196,7 @@ public final class RevisionProgress {
         lines.add("To roll back:      swarmctl stack rollback " + stack);
       }
     }
+    RevisionText.wayOut(revision).ifPresent(lines::add);
     return new CommandException(String.join("\n", lines));
   }
 }

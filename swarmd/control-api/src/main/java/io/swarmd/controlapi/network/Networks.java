@@ -11,7 +11,6 @@ import io.swarmd.api.IPAMConfig;
 import io.swarmd.api.ListNetworksRequest;
 import io.swarmd.api.ListNetworksResponse;
 import io.swarmd.api.Network;
-import io.swarmd.api.NetworkAttachment;
 import io.swarmd.api.NetworkSpec;
 import io.swarmd.api.network.GetNetworkExtraOptions;
 import io.swarmd.controlapi.call.KnownValues;
@@ -26,14 +25,11 @@ import io.swarmd.model.address.Subnet;
 import io.swarmd.model.id.ObjectId;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.network.SubnetUse;
-import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
-import java.util.HashMap;
-import java.util.HashSet;
+import io.swarmd.store.rules.HeldAddresses;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -104,20 +100,11 @@ public final class Networks {
   }
 
   /** Adds the number of allocated addresses to networks. It has to check every task, so only callers that request it get it. */
-  private static final class AddressUse {
-
-    private final Map<String, Set<IpAddress>> held = new HashMap<>();
-
-    private AddressUse(StoreView view) {
-      view.all(Table.TASK).stream().filter(task -> !TaskStates.terminal(task)).forEach(task -> add(task.getNetworksList()));
-      view.all(Table.NODE).forEach(node -> add(node.getAttachmentsList()));
-      view.all(Table.SERVICE).forEach(service ->
-          service.getEndpoint().getVirtualIpsList().forEach(vip -> add(vip.getNetworkId(), vip.getAddr())));
-    }
+  private record AddressUse(HeldAddresses held) {
 
     /** @param appdata from the request */
     static UnaryOperator<Network> adding(StoreView view, Any appdata) {
-      return isAskedFor(appdata) ? new AddressUse(view)::addTo : UnaryOperator.identity();
+      return isAskedFor(appdata) ? new AddressUse(new HeldAddresses(view, _ -> true))::addTo : UnaryOperator.identity();
     }
 
     private static boolean isAskedFor(Any appdata) {
@@ -128,23 +115,9 @@ public final class Networks {
       }
     }
 
-    private void add(List<NetworkAttachment> attachments) {
-      attachments.forEach(attachment ->
-          attachment.getAddressesList().forEach(address -> add(attachment.getNetwork().getId(), address)));
-    }
-
-    private void add(String networkId, String address) {
-      Subnet.parseAddress(address).ifPresent(held.computeIfAbsent(networkId, id -> new HashSet<>())::add);
-    }
-
     /** Leaves networks unchanged that have no addresses yet, or none from the cluster. */
     private Network addTo(Network network) {
-      Set<IpAddress> taken = new HashSet<>(held.getOrDefault(network.getId(), Set.of()));
-      List<IPAMConfig> configs = network.getIpam().getConfigsList();
-      configs.stream().flatMap(config -> Stream.concat(Stream.of(config.getGateway()), config.getReservedMap().values().stream()))
-          .flatMap(address -> IpAddress.parse(address).stream()).forEach(taken::add);
-      List<SubnetUse> uses = configs.stream().flatMap(config -> Subnet.parse(config.getSubnet()).stream().map(subnet ->
-          SubnetUse.of(subnet, Subnet.parse(config.getRange()).orElse(subnet), taken))).toList();
+      List<SubnetUse> uses = held.in(network);
       return uses.isEmpty() ? network : network.toBuilder().setExtra(SubnetUse.packed(uses)).build();
     }
   }

@@ -30,6 +30,8 @@ import io.swarmd.store.image.SoleImages;
 import io.swarmd.store.move.TaskMoves;
 import io.swarmd.store.release.UpgradeGate;
 import io.swarmd.store.route.LastProxy;
+import io.swarmd.store.rules.ServiceTraits;
+import io.swarmd.store.rules.TaskVerdict;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -148,13 +150,13 @@ public final class NodePlan {
 
   private void addStoppingTasks(Cause cause, PreviewDrainResponse preview) {
     Map<Boolean, List<Task>> replaced = tasks(preview.getMovedList().stream().map(MovedTask::getTaskId)).stream()
-        .collect(Collectors.partitioningBy(task -> cause != Cause.REBOOT || !TaskMoves.hasData(task, view)));
+        .collect(Collectors.partitioningBy(task -> cause != Cause.REBOOT || !ServiceTraits.hasData(task, view)));
     addOutages(addReplaced(replaced.get(true), node).stream(), "a new task runs");
     Stream<String> waiting = preview.getWaitingList().stream().map(WaitingTask::getTaskId);
     List<Task> staying = new ArrayList<>(tasks(Stream.concat(waiting, preview.getEndingTaskIdsList().stream())));
     staying.addAll(replaced.get(false));
     Map<Boolean, List<Task>> withData =
-        staying.stream().collect(Collectors.partitioningBy(task -> TaskMoves.hasData(task, view)));
+        staying.stream().collect(Collectors.partitioningBy(task -> ServiceTraits.hasData(task, view)));
     sentence("Leaves %s with data on the node, to stop cleanly with it", withData.get(true)).ifPresent(plan::addChanges);
     sentence("Leaves %s that cannot move, to stop with the node", withData.get(false)).ifPresent(plan::addChanges);
     addOutages(staying.stream(), cause == Cause.LEAVE ? "another node can run it" : name + " returns");
@@ -198,8 +200,9 @@ public final class NodePlan {
   }
 
   private void addOutages(Stream<Task> stopped, String until) {
-    List<Service> down = stopped.filter(task -> Outage.serves(task) && !RouteProxy.is(task)).map(Task::getServiceId).distinct()
-        .filter(id -> view.find(Index.TASK_BY_SERVICE, id).stream().filter(Outage::serves)
+    List<Service> down = stopped.filter(task -> TaskVerdict.asReported(task).runs() && !RouteProxy.is(task))
+        .map(Task::getServiceId).distinct()
+        .filter(id -> view.find(Index.TASK_BY_SERVICE, id).stream().filter(task -> TaskVerdict.asReported(task).runs())
             .allMatch(task -> task.getNodeId().equals(node.getId())))
         .flatMap(id -> view.get(Table.SERVICE, id).stream()).sorted(Comparator.comparing(Table.SERVICE::objectName)).toList();
     Outage outage = new Outage(view);

@@ -1,9 +1,6 @@
 package io.swarmd.controlapi.plan;
 
 import io.swarmd.api.Service;
-import io.swarmd.api.Task;
-import io.swarmd.api.TaskState;
-import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.route.RouteTable;
@@ -16,10 +13,6 @@ final class Outage {
 
   Outage(StoreView view) {
     this.routes = RouteTable.of(view);
-  }
-
-  static boolean serves(Task task) {
-    return TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING;
   }
 
   String of(Service service, String until) {

@@ -23,6 +23,8 @@ import io.swarmd.model.update.UpdateRule;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.rules.TaskVerdict;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -122,7 +124,7 @@ final class ServicePlan {
   }
 
   private void addRun(boolean isNow) {
-    long running = tasks.stream().filter(Outage::serves).count();
+    long running = running(tasks);
     Optional<String> skipped = ServiceAction.overlapRejection(after, () -> running);
     if (isNow && skipped.isPresent()) {
       plan.setRefusal(skipped.get());
@@ -171,8 +173,8 @@ final class ServicePlan {
     plan.addChanges("Replaces " + ScalingText.tasks(count) + (count == 1 ? "" : pace) + ". An old task stops "
         + (stopsFirst ? "before its replacement starts." : "once its replacement runs."));
     plan.addChanges("Files in the old containers are lost. Named volumes and bind mounts keep their data.");
-    long serving = tasks.stream().filter(Outage::serves).count();
-    if (stopsFirst && serving > 0 && Math.min(rule.parallelism(), outdated.stream().filter(Outage::serves).count()) == serving) {
+    long serving = running(tasks);
+    if (stopsFirst && serving > 0 && Math.min(rule.parallelism(), running(outdated)) == serving) {
       plan.addWarnings(new Outage(view).of(before, "a new task runs"));
     } else if (serving > 0 && !HealthChecks.isDefinedIn(after.getSpec())) {
       plan.addWarnings("Downtime is possible: unless the image has a health check, a new task counts as working once it starts, "
@@ -180,5 +182,9 @@ final class ServicePlan {
     } else if (serving > 0) {
       plan.addChanges("No downtime is expected.");
     }
+  }
+
+  private static long running(Collection<Task> tasks) {
+    return tasks.stream().filter(task -> TaskVerdict.asReported(task).runs()).count();
   }
 }

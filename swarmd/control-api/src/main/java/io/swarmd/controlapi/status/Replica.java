@@ -5,13 +5,13 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.defaults.FailureSeries;
 import io.swarmd.model.reason.ReasonCode;
-import io.swarmd.model.reason.RunningMessage;
 import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
+import io.swarmd.store.rules.TaskVerdict;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,8 +52,7 @@ record Replica(Task current, List<Task> tasks, List<Task> failures) {
   }
 
   static boolean serves(Task task, NodeFacts nodes) {
-    return isLive(task) && task.getStatus().getState() == TaskState.RUNNING && nodes.isUp(task.getNodeId())
-        && !RunningMessage.of(task.getStatus()).isDown();
+    return TaskVerdict.of(task, nodes.isUp(task.getNodeId())).serves();
   }
 
   /** During an update this may be the old task. */

@@ -22,6 +22,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.image.SoleImages;
 import io.swarmd.store.image.SoleImages.SoleImage;
 import io.swarmd.store.move.TaskMoves;
+import io.swarmd.store.rules.TaskVerdict;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -114,7 +115,7 @@ final class RemainingWork {
 
   private void addReplacement(Task next) {
     String name = NodePlan.nameOf(next);
-    if (slot(next).anyMatch(task -> TaskMoves.isRunning(task) || Completion.isFinal(task))) {
+    if (slot(next).anyMatch(task -> TaskVerdict.asReported(task).runs() || Completion.isFinal(task))) {
       return;
     }
     if (TaskMoves.isBlocked(next, view, now) || next.getWaitsForOthers()) {
@@ -153,7 +154,7 @@ final class RemainingWork {
     if (TaskStates.terminal(next)) {
       return "has ended" + where + error(next);
     }
-    return (TaskMoves.isRunning(next) ? "is being checked" : "is starting") + where + error(next);
+    return (TaskVerdict.asReported(next).runs() ? "is being checked" : "is starting") + where + error(next);
   }
 
   private static String error(Task task) {

@@ -5,6 +5,7 @@ import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.IssueNodeCertificateRequest;
 import io.swarmd.api.IssueNodeCertificateResponse;
+import io.swarmd.api.v1.FailedPage;
 import io.swarmd.backups.swarm.BackupKeepers;
 import io.swarmd.backups.volume.BackupNodes;
 import io.swarmd.backups.volume.SnapshotLister;
@@ -22,6 +23,8 @@ import io.swarmd.history.SwarmHistory;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.rollout.RequestCounts;
+import io.swarmd.model.rollout.RequestCounts.Counts;
 import io.swarmd.restic.Restic;
 import io.swarmd.routes.certificate.HostAuthorities;
 import io.swarmd.simulation.machine.ProcessEnvironment;
@@ -64,6 +67,7 @@ public final class SimulatedManager {
   private final Observer observer;
   private Duration clockShift = Duration.ZERO;
   private TaskProbes probes = TaskProbes.NONE;
+  private Optional<RequestCounts> proxyCounts = Optional.empty();
   private BackupNodes volumes = BackupNodes.NONE;
   private Optional<SwarmHistory.Storage> historyStorage = Optional.empty();
   private Optional<Running> running = Optional.empty();
@@ -114,7 +118,7 @@ public final class SimulatedManager {
     UsageTracker usage = new UsageTracker(process, store);
     Store api = observer.storeOf("control-api", store);
     StacksFeature stacks = new StacksFeature(api, new DeployActivity(), ImageLookup.NONE,
-        (task, service) -> probes.probe(task, service), usage.requests(), (_, _) -> List.of(), (_, _, _) -> { });
+        (task, requests) -> probes.probe(task, requests), new ProxyCounts(usage), (_, _) -> List.of(), (_, _, _) -> { });
     Leadership leadership = new Leadership(process, store, members, place(),
         drivers, hosts, images, keepers.get(), volumes, volumeNodes, usage, stacks, observer);
     ControlService control = new ControlService(process, api, members, Runnable::run);
@@ -168,6 +172,30 @@ public final class SimulatedManager {
   /** Sets what nodes respond when a deploy checks their tasks. */
   public void setTaskProbes(TaskProbes nodes) {
     probes = nodes;
+  }
+
+  /** Sets what proxies report to deploys. Simulated nodes run none. */
+  public void setProxyCounts(RequestCounts counts) {
+    proxyCounts = Optional.of(counts);
+  }
+
+  private final class ProxyCounts implements RequestCounts {
+
+    private final RequestCounts reported;
+
+    ProxyCounts(UsageTracker usage) {
+      this.reported = usage.requests();
+    }
+
+    @Override
+    public Optional<Counts> of(String taskId) {
+      return proxyCounts.orElse(reported).of(taskId);
+    }
+
+    @Override
+    public List<FailedPage> failedPages(String taskId) {
+      return proxyCounts.orElse(reported).failedPages(taskId);
+    }
   }
 
   /** The API for volume homes, while the manager runs. Its nodes report no volumes. */

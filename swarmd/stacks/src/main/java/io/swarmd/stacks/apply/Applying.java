@@ -17,9 +17,9 @@ import io.swarmd.stacks.revision.Specs;
 import io.swarmd.stacks.revision.StackEditor;
 import io.swarmd.stacks.revision.StackView;
 import io.swarmd.stacks.verify.CheckContext;
-import io.swarmd.stacks.verify.ServiceCheck;
+import io.swarmd.stacks.verify.Pass;
+import io.swarmd.stacks.verify.StackCheck;
 import io.swarmd.stacks.verify.Verdict;
-import io.swarmd.store.Table;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -34,13 +34,15 @@ import java.util.function.Consumer;
 final class Applying implements Phase {
 
   private static final Duration WATCH = Duration.ofMinutes(1);
+  private static final Duration MAX_WATCH = Duration.ofMinutes(5);
   private static final int MAX_WRITES = 10;
+  private static final int MAX_WARNINGS = 5;
 
   private final Environment environment;
-  private final CheckContext context;
-  private final Map<String, ServiceCheck> checks = new HashMap<>();
+  private final StackCheck check;
   private final Map<ServiceSpec, String> digests = new HashMap<>();
-  private Optional<Instant> watchEnd = Optional.empty();
+  private Optional<Instant> watchStart = Optional.empty();
+  private Instant watchEnd = Instant.MIN;
   private List<DeployStep> lastWrites = List.of();
   private Optional<DeployFailure> rejection = Optional.empty();
 
@@ -49,7 +51,7 @@ final class Applying implements Phase {
 
   Applying(Environment environment, CheckContext context) {
     this.environment = environment;
-    this.context = context;
+    this.check = new StackCheck(context);
   }
 
   @Override
@@ -68,49 +70,60 @@ final class Applying implements Phase {
     if (revision.hasFailure() || rejection.isPresent()) {
       return fail(revision, rejection.orElse(revision.getFailure()));
     }
+    Pass pass = new Pass(revision, stack.store(), now);
+    check.observe(pass);
     for (DeployStep step : revision.getStepsList()) {
-      Optional<Consumer<StackEditor>> reaction = monitor(stack, revision, step, now);
+      Optional<Consumer<StackEditor>> reaction = monitor(pass, step);
       if (reaction.isPresent()) {
         return reaction;
       }
     }
-    return revision.getState() == State.WATCHING ? watch(stack, revision, now) : advance(stack, revision, now);
+    return check.ofClients(pass).flatMap(failure -> fail(revision, failure)).or(() -> recordWarnings(revision))
+        .or(() -> revision.getState() == State.WATCHING ? watch(stack, revision, now) : advance(stack, pass));
+  }
+
+  private Optional<Consumer<StackEditor>> recordWarnings(StackRevision revision) {
+    List<String> added = check.warnings().stream().filter(warning -> !revision.getWarningsList().contains(warning))
+        .limit(Math.max(0, MAX_WARNINGS - revision.getWarningsCount())).toList();
+    return added.isEmpty() ? Optional.empty()
+        : Optional.of(editor -> editor.revision(revision.getNumber()).addAllWarnings(added));
   }
 
   /** Reacts to changes by others, and to failures of services that are done. */
-  private Optional<Consumer<StackEditor>> monitor(StackView stack, StackRevision revision, DeployStep step, Instant now) {
+  private Optional<Consumer<StackEditor>> monitor(Pass pass, DeployStep step) {
+    StackRevision revision = pass.revision();
     if (step.getAction() == Action.REMOVE || step.getServiceId().isEmpty() || step.getProgress() == Progress.OVERRIDDEN) {
       return Optional.empty();
     }
-    Optional<Service> service = stack.store().get(Table.SERVICE, step.getServiceId());
+    Optional<Service> service = pass.tasks(step).map(ServiceTasks::service);
     if (service.isEmpty()) {
       return supersede(revision, step, "removed");
     }
     if (step.getProgress() == Progress.PENDING) {
       return Optional.empty();
     }
-    ServiceTasks tasks = new ServiceTasks(service.get(), stack.store());
     String digest = digests.computeIfAbsent(service.get().getSpec(), Specs::taskDigest);
     if (digest.equals(step.getTaskDigest())) {
       return step.getProgress() != Progress.DONE ? Optional.empty()
-          : check(step).afterReady(revision, step, tasks, now).flatMap(failure -> fail(revision, failure));
+          : check.afterReady(pass, step).flatMap(failure -> fail(revision, failure));
     }
     if (service.get().getRollout().getOfDeploy() && service.get().getRollout().hasTrial()) {
       return Optional.of(editor -> editor.step(revision.getNumber(), step.getName()).setTaskDigest(digest));
     }
     // Only a rollback of an unfinished update leaves no previous spec.
     if (!service.get().hasPreviousSpec()) {
-      return fail(revision, check(step).failure(Reason.ROLLED_BACK, step, tasks, "service " + step.getName()
+      return fail(revision, check.failure(Reason.ROLLED_BACK, pass, step, "service " + step.getName()
           + " was rolled back after its update failed: " + service.get().getUpdateStatus().getMessage()));
     }
     return Optional.of(editor -> editor.step(revision.getNumber(), step.getName()).setProgress(Progress.OVERRIDDEN));
   }
 
-  private ServiceCheck check(DeployStep step) {
-    return checks.computeIfAbsent(step.getName(), _ -> new ServiceCheck(context));
-  }
-
-  private Optional<Consumer<StackEditor>> advance(StackView stack, StackRevision revision, Instant now) {
+  private Optional<Consumer<StackEditor>> advance(StackView stack, Pass pass) {
+    StackRevision revision = pass.revision();
+    Optional<String> entry = check.awaitedEntry();
+    if (entry.isPresent()) {
+      return Phase.waitFor(revision, entry.get(), "checking that service " + entry.get() + " still responds as before");
+    }
     List<DeployStep> open = revision.getStepsList().stream()
         .filter(step -> step.getProgress() == Progress.PENDING || step.getProgress() == Progress.WRITTEN).toList();
     if (open.isEmpty()) {
@@ -120,7 +133,7 @@ final class Applying implements Phase {
     List<DeployStep> stage = open.stream().filter(step -> order(step) == first).toList();
     List<DeployStep> writes = stage.stream().filter(step -> step.getProgress() == Progress.PENDING).limit(batchSize).toList();
     if (writes.isEmpty()) {
-      return await(stack, revision, stage, now);
+      return await(stack, pass, stage);
     }
     Optional<String> job = StepWriter.runningJob(stack, revision);
     if (job.isPresent()) {
@@ -140,11 +153,11 @@ final class Applying implements Phase {
     };
   }
 
-  private Optional<Consumer<StackEditor>> await(StackView stack, StackRevision revision, List<DeployStep> stage, Instant now) {
+  private Optional<Consumer<StackEditor>> await(StackView stack, Pass pass, List<DeployStep> stage) {
+    StackRevision revision = pass.revision();
     SequencedMap<String, String> waiting = new LinkedHashMap<>();
     for (DeployStep step : stage) {
-      ServiceTasks tasks = new ServiceTasks(stack.store().get(Table.SERVICE, step.getServiceId()).orElseThrow(), stack.store());
-      switch (check(step).untilReady(revision, step, tasks, now)) {
+      switch (check.untilReady(pass, step)) {
         case Verdict.Failed(DeployFailure failure) -> {
           return fail(revision, failure);
         }
@@ -186,14 +199,28 @@ final class Applying implements Phase {
     if (!Specs.isSameStack(left, editor.view().currentSpecs())) {
       editor.history().getRevisionsBuilderList().stream()
           .filter(revision -> Specs.isSameStack(editor.view().specs(revision.getNumber()), left))
-          .forEach(StackRevision.Builder::clearGood);
+          .filter(StackRevision.Builder::getGood).forEach(revision -> revision.clearGood().setRolledBackBy(rollback.getNumber()));
     }
   }
 
+  /** The watch starts again whenever errors would prove nothing. A version that it never gets to judge is not good. */
   private Optional<Consumer<StackEditor>> watch(StackView stack, StackRevision revision, Instant now) {
-    watchEnd = Optional.of(watchEnd.orElse(isVerified(revision) ? now.plus(WATCH) : now));
-    return now.isBefore(watchEnd.get()) || hasTimedTrial(stack) ? Optional.empty()
-        : Optional.of(editor -> succeed(editor, revision));
+    Optional<String> doubt = check.doubt(now);
+    if (isVerified(revision) && (watchStart.isEmpty() || doubt.isPresent())) {
+      watchEnd = now.plus(WATCH);
+    }
+    watchStart = Optional.of(watchStart.orElse(now));
+    if (hasTimedTrial(stack)) {
+      return Optional.empty();
+    }
+    if (doubt.isPresent() && now.isAfter(watchStart.get().plus(MAX_WATCH))) {
+      return Optional.of(editor -> {
+        succeed(editor, revision);
+        editor.revision(revision.getNumber()).clearGood().setUnverified(true)
+            .addWarnings("the new version could not be judged, as " + doubt.get());
+      });
+    }
+    return now.isBefore(watchEnd) ? Optional.empty() : Optional.of(editor -> succeed(editor, revision));
   }
 
   private static boolean isVerified(StackRevision revision) {

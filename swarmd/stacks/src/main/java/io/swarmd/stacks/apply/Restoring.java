@@ -11,6 +11,7 @@ import io.swarmd.api.v1.StackRevision.State;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.stack.StackRecord;
+import io.swarmd.model.time.WireTime;
 import io.swarmd.stacks.revision.EarlierStack;
 import io.swarmd.stacks.revision.ServiceTasks;
 import io.swarmd.stacks.revision.ServiceWriter;
@@ -44,8 +45,8 @@ final class Restoring implements Phase {
 
   /** The traffic returns to the old tasks in the transaction that records the failure. */
   static void begin(StackEditor stack, StackRevision failed) {
-    stack.revision(failed.getNumber()).setState(State.RESTORING).setFailure(failed.getFailure()).clearWaitsFor()
-        .clearWaitMessage();
+    stack.revision(failed.getNumber()).setState(State.RESTORING).clearWaitsFor().clearWaitMessage()
+        .setFailure(failed.getFailure().toBuilder().setAt(WireTime.timestamp(stack.now())));
     stack.discardTrials(cause(failed));
     Map<String, ServiceSpec> base = stack.view().specs(failed.getBase());
     for (Service service : stack.overlapping()) {

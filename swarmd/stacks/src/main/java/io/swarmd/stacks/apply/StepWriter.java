@@ -88,7 +88,8 @@ final class StepWriter {
       stack.tx().update(Table.SERVICE, trial.build());
     }
     stack.step(revision.getNumber(), step.getName()).setProgress(Progress.WRITTEN).setServiceId(written.getId())
-        .setWrittenAt(stack.tx().version()).setTaskDigest(Specs.taskDigest(written.getSpec()));
+        .setWrittenAt(stack.tx().version()).setTaskDigest(Specs.taskDigest(written.getSpec()))
+        .setStartedAt(WireTime.timestamp(stack.now()));
   }
 
   /** Pruning comes last, unless a service takes over a port or data. */
@@ -120,7 +121,8 @@ final class StepWriter {
       stack.view().service(step.getName()).filter(service -> service.getRollout().getOfDeploy())
           .filter(service -> service.getRollout().hasTrial()).ifPresent(service ->
               stack.tx().update(Table.SERVICE, RolloutTransitions.promotedByDeploy(service.toBuilder()).build()));
-      stack.step(revision.getNumber(), step.getName()).setProgress(Progress.DONE).setWrittenAt(verified.store().version());
+      stack.step(revision.getNumber(), step.getName()).setProgress(Progress.DONE).setWrittenAt(verified.store().version())
+          .setDoneAt(WireTime.timestamp(stack.now()));
     }
   }
 }

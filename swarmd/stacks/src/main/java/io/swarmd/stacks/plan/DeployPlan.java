@@ -11,7 +11,6 @@ import io.swarmd.api.v1.DeployFailure.Reason;
 import io.swarmd.api.v1.DeployOptions;
 import io.swarmd.api.v1.DeployStep;
 import io.swarmd.api.v1.DeployStep.Action;
-import io.swarmd.api.v1.DeployStep.Baseline;
 import io.swarmd.api.v1.DeployStep.Progress;
 import io.swarmd.api.v1.RevisionContent;
 import io.swarmd.api.v1.RevisionService;
@@ -22,13 +21,15 @@ import io.swarmd.controlapi.call.DryRun;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.service.TagResolution;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.history.SpecDifference;
+import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.label.AdviceRule;
 import io.swarmd.model.label.LabelWarnings;
 import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.rollout.RolloutPolicy;
-import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.stack.DeploySpecs;
 import io.swarmd.model.stack.StackRecord;
 import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.model.time.WireTime;
@@ -39,8 +40,11 @@ import io.swarmd.stacks.revision.ServiceWriter;
 import io.swarmd.stacks.revision.Specs;
 import io.swarmd.stacks.revision.StackEditor;
 import io.swarmd.stacks.revision.StackView;
+import io.swarmd.stacks.verify.Expectation;
 import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -49,6 +53,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -58,6 +63,7 @@ final class DeployPlan {
 
   /** A Raft entry must hold two revisions and the history. */
   private static final int MAX_CONTENT_BYTES = 512 << 10;
+  private static final int MAX_LISTED_FIELDS = 2;
 
   private final Planner.Parts parts;
   private final Target target;
@@ -74,9 +80,11 @@ final class DeployPlan {
   private final Map<String, DeployStep.Builder> steps = new LinkedHashMap<>();
   private final Map<String, Service> after = new LinkedHashMap<>();
   private final Set<String> warnings = new LinkedHashSet<>();
+  private final Methods methods;
 
   /** Blocks while tags are resolved. */
-  DeployPlan(Planner.Parts parts, StackView stored, Target target, RevisionContent author, String managerId) {
+  DeployPlan(Planner.Parts parts, StackView stored, Target target, RevisionContent author, String managerId,
+      DeployOptions options) {
     this.parts = parts;
     this.target = target;
     this.managerId = managerId;
@@ -93,11 +101,13 @@ final class DeployPlan {
     });
     this.before = new StackView(copy.unfiltered(), stored.name());
     revision.setVerified(verify.orElse(false)).setRollbackTo(target.rollbackTo()).addAllNotes(target.notes())
+        .setAcceptsChanges(options.getAcceptChanges())
         .setAuthor(author.getAuthor().hasUser() ? author.getAuthor().getUser().getName() : "root");
     addRemovals();
     target.services().forEach(this::addService);
     after.values().forEach(this::addAdvice);
     checkSize();
+    methods = new Methods(before, new StackView(copy.unfiltered(), stored.name()), after, steps);
   }
 
   private Optional<Boolean> verifiesByDefault() {
@@ -186,73 +196,18 @@ final class DeployPlan {
 
   /** Asks nodes about the images and the running versions, all at once, and then decides how and when each service changes. */
   CompletableFuture<DeployPlan> complete(Executor workers) {
-    Map<String, CompletableFuture<Optional<Baseline>>> baselines = new LinkedHashMap<>();
-    if (revision.getVerified()) {
-      after.keySet().stream().filter(this::needsVerification).forEach(name -> baselines.put(name, baseline(name)));
-    }
+    CompletableFuture<Void> baselines =
+        revision.getVerified() ? methods.askNodes(parts.baselines(), superseded) : CompletableFuture.completedFuture(null);
     List<CompletableFuture<Optional<DeployFailure>>> images = after.keySet().stream().map(this::missingImage).toList();
-    return CompletableFuture.allOf(Stream.concat(baselines.values().stream(), images.stream()).toArray(CompletableFuture[]::new))
+    return CompletableFuture.allOf(Stream.concat(Stream.of(baselines), images.stream()).toArray(CompletableFuture[]::new))
         .thenApplyAsync(_ -> {
-          Map<String, ServiceSpec> specs = Maps.transformValues(after, Service::getSpec);
-          Overlap overlap = new Overlap(before.store(), specs.values());
-          baselines.forEach((name, baseline) -> chooseMethod(name, baseline.join(), overlap));
+          methods.choose(Expectation.Tolerance.of(revision));
           images.stream().flatMap(image -> image.join().stream()).findFirst().ifPresent(revision::setFailure);
           if (!target.isRollback() && !before.services().isEmpty()) {
-            Stages.assign(specs, before.currentSpecs(), steps);
+            Stages.assign(Maps.transformValues(after, Service::getSpec), before.currentSpecs(), steps);
           }
           return this;
         }, workers);
-  }
-
-  private boolean needsVerification(String name) {
-    ServiceSpec spec = after.get(name).getSpec();
-    return !Schedule.isJobOrScheduled(spec) && VolumeWriter.isActive(spec) && predecessor(name)
-        .filter(old -> isRenamed(name) || SpecChange.replacesTasks(old, after.get(name))
-            || !Specs.declaredPorts(spec).containsAll(Specs.declaredPorts(old.getSpec()))).isPresent();
-  }
-
-  private boolean isRenamed(String name) {
-    return before.service(name).isEmpty() && predecessor(name).isPresent();
-  }
-
-  /** The service itself, or the pruned one whose published port or route it takes over. */
-  private Optional<Service> predecessor(String name) {
-    ServiceSpec spec = after.get(name).getSpec();
-    return before.service(name).or(() -> steps.values().stream().filter(step -> step.getAction() == Action.REMOVE)
-        .flatMap(step -> before.service(step.getName()).stream())
-        .filter(old -> Specs.sharePort(old.getSpec(), spec) || Specs.shareRoute(old.getSpec(), spec)).findFirst());
-  }
-
-  /** The tasks of a superseded deploy may be broken, so its baseline still counts. */
-  private CompletableFuture<Optional<Baseline>> baseline(String name) {
-    Optional<Baseline> known = StackRecord.step(superseded, name).filter(DeployStep::hasBaseline).map(DeployStep::getBaseline);
-    if (known.isPresent() || Overlap.ownRules(after.get(name).getSpec(), after.values()).isPresent()) {
-      return CompletableFuture.completedFuture(known);
-    }
-    return parts.baselines().of(new ServiceTasks(predecessor(name).orElseThrow(), before.store()));
-  }
-
-  private void chooseMethod(String name, Optional<Baseline> baseline, Overlap overlap) {
-    DeployStep.Builder step = steps.get(name);
-    Service old = predecessor(name).orElseThrow();
-    Optional<String> ownRules = Overlap.ownRules(after.get(name).getSpec(), after.values());
-    if (ownRules.isPresent()) {
-      step.setNoOverlapReason(ownRules.get());
-      return;
-    }
-    step.setVerified(true);
-    baseline.ifPresent(step::setBaseline);
-    if (isRenamed(name)) {
-      // It may be another program, so only what the files declare counts.
-      baseline.ifPresent(known -> step.getBaselineBuilder().clearPorts()
-          .addAllPorts(known.getPortsList().stream().filter(known.getDeclaredPortsList()::contains).toList()));
-      ServiceSpec spec = after.get(name).getSpec();
-      if (Specs.sharePort(old.getSpec(), spec) || Specs.shareData(old.getSpec(), spec)) {
-        step.setNoOverlapReason("it takes over the published port or the data of " + Specs.name(old.getSpec()));
-      }
-    } else if (SpecChange.replacesTasks(old, after.get(name))) {
-      overlap.obstacle(old, after.get(name), baseline).ifPresentOrElse(step::setNoOverlapReason, () -> step.setOverlaps(true));
-    }
   }
 
   /** Where nothing runs yet, tasks wait for their image instead. */
@@ -343,17 +298,29 @@ final class DeployPlan {
   private String summary(List<DeployStep> all) {
     Map<Action, String> signs = Map.of(Action.CREATE, "+", Action.UPDATE, "", Action.REMOVE, "-");
     return ProblemRules.line(all.stream().filter(step -> step.getAction() != Action.KEEP)
-        .map(step -> signs.get(step.getAction()) + step.getName().replaceFirst("^" + Pattern.quote(stored.name() + "_"), ""))
-        .collect(Collectors.joining(", ")));
+        .map(step -> signs.get(step.getAction()) + step.getName().replaceFirst("^" + Pattern.quote(stored.name() + "_"), "")
+            + changedFields(step.getName())).collect(Collectors.joining(", ")));
+  }
+
+  private String changedFields(String name) {
+    Optional<Service> old = before.service(name);
+    if (old.isEmpty() || !after.containsKey(name)) {
+      return "";
+    }
+    UnaryOperator<String> networkNames = id -> stored.store().get(Table.NETWORK, id).map(Table.NETWORK::objectName).orElse(id);
+    List<String> fields = SpecDifference.between(ResolvedImages.without(old.get().getSpec()),
+            ResolvedImages.without(after.get(name).getSpec()), networkNames).stream()
+        .filter(difference -> !difference.field().equals("label " + DeploySpecs.IMAGE_LABEL))
+        .sorted(Comparator.comparing(difference -> !difference.field().equals("image"))).map(SpecDifference::summary).toList();
+    String more = fields.size() > MAX_LISTED_FIELDS ? ", ..." : "";
+    return fields.isEmpty() ? "" : fields.stream().limit(MAX_LISTED_FIELDS).collect(Collectors.joining(", ", " (", more + ")"));
   }
 
   private ApplyStackResponse response(long number, StackHistory history) {
     StackRevision.Builder planned = revision.clone().setNumber(number);
     steps.values().forEach(planned::addSteps);
-    boolean wouldVerify = after.keySet().stream().filter(this::needsVerification)
-        .anyMatch(name -> Overlap.ownRules(after.get(name).getSpec(), after.values()).isEmpty());
     return ApplyStackResponse.newBuilder().setRevision(planned).addAllWarnings(warnings)
         .addAllNeededFiles(stored.fileNames(history)).setAt(WireTime.timestamp(parts.environment().now()))
-        .setSuggestsVerify(verify.isEmpty() && wouldVerify).setUnchanged(changesNothing()).build();
+        .setSuggestsVerify(verify.isEmpty() && methods.verifiesAny()).setUnchanged(changesNothing()).build();
   }
 }

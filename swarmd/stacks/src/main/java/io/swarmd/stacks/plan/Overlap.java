@@ -4,12 +4,11 @@ import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
+import io.swarmd.api.UpdateConfig.UpdateOrder;
 import io.swarmd.api.v1.DeployStep.Baseline;
 import io.swarmd.model.container.SharedNamespace;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.placement.NodeRules;
-import io.swarmd.model.rollout.DeployLabels;
-import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.sticky.PlacementGroup;
 import io.swarmd.stacks.revision.ServiceTasks;
 import io.swarmd.stacks.revision.Specs;
@@ -17,7 +16,8 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
 import io.swarmd.store.home.GroupNodes;
-import io.swarmd.store.stack.OverlapObstacles;
+import io.swarmd.store.rules.OverlapObstacles;
+import io.swarmd.store.rules.ServiceTraits;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -37,12 +37,10 @@ final class Overlap {
   }
 
   /** Why the service is updated by its own settings, and is not verified. */
-  static Optional<String> ownRules(ServiceSpec spec, Collection<Service> stack) {
-    return when(DeployLabels.optsOut(spec), "it has the label " + DeployLabels.VERIFY + "=false")
-        .or(() -> when(RolloutPolicy.of(spec).isPresent(), "it has its own canary or blue-green settings"))
-        .or(() -> when(spec.hasUpdate(), "it has its own update_config"))
-        // Probes cannot tell whose ports they see, and two versions would compete for them.
-        .or(() -> when(sharesNamespace(spec, stack), "it shares a namespace with another service"));
+  static Optional<String> ownRules(ServiceTraits traits, Collection<Service> stack) {
+    // Probes cannot tell whose ports they see, and two versions would compete for them.
+    return traits.ownUpdateRules()
+        .or(() -> when(sharesNamespace(traits.spec(), stack), "it shares a namespace with another service"));
   }
 
   private static boolean sharesNamespace(ServiceSpec spec, Collection<Service> stack) {
@@ -51,7 +49,8 @@ final class Overlap {
   }
 
   /** Empty if the versions can overlap. Their room is then claimed. */
-  Optional<String> obstacle(Service old, Service next, Optional<Baseline> baseline) {
+  Optional<String> obstacle(Service old, ServiceTraits wanted, Optional<Baseline> baseline) {
+    Service next = wanted.service();
     List<Task> serving = new ServiceTasks(old, view).serving();
     Optional<String> groupNode =
         PlacementGroup.key(next.getSpec().getAnnotations()).flatMap(key -> new GroupNodes(key, view).current());
@@ -60,13 +59,23 @@ final class Overlap {
         .filter(NodeRules.canRun(next, Teams.of(next, view))).toList();
     List<Node> involved = Stream.concat(nodes.stream(),
         serving.stream().flatMap(task -> view.get(Table.NODE, task.getNodeId()).stream())).toList();
-    boolean hasPort = baseline.map(known -> known.getPortsCount() > 0).orElse(!Specs.declaredPorts(old.getSpec()).isEmpty());
-    return OverlapObstacles.ofSpec(old.getSpec(), view).or(() -> OverlapObstacles.ofSpec(next.getSpec(), view))
+    return OverlapObstacles.exceptMounts(old.getSpec(), view).or(() -> OverlapObstacles.exceptMounts(next.getSpec(), view))
         .or(() -> when(serving.isEmpty(), "it has no running task"))
         .or(() -> involved.stream().flatMap(node -> OverlapObstacles.ofNode(node).stream()).findFirst())
-        .or(() -> when(!hasPort, baseline.isPresent() ? "it listens on no TCP port" : "no port of it is known"))
         .or(() -> when(givesUpPort(old.getSpec()), "another service takes over its published port"))
-        .or(() -> when(!room.claim(next, nodes, serving), "there is no room for both versions"));
+        .or(() -> byOrder(old, wanted, baseline)).or(() -> room.claim(next, nodes, serving));
+  }
+
+  /** Without an order, versions overlap only where that is known to help and to be safe. */
+  private Optional<String> byOrder(Service old, ServiceTraits next, Optional<Baseline> baseline) {
+    if (next.chosenOrder().isPresent()) {
+      return when(next.chosenOrder().get() == UpdateOrder.STOP_FIRST, "its update order is stop-first");
+    }
+    boolean hasPort =
+        baseline.map(known -> known.getPortsCount() > 0).orElse(!new ServiceTraits(old, view).declaredPorts().isEmpty());
+    return OverlapObstacles.ofMounts(next.spec()).or(() -> OverlapObstacles.ofMounts(old.getSpec()))
+        .map(mount -> mount + "; if two versions may share it, set update_config.order to start-first")
+        .or(() -> when(!hasPort, baseline.isPresent() ? "it listens on no TCP port" : "no port of it is known"));
   }
 
   private boolean givesUpPort(ServiceSpec old) {

@@ -69,8 +69,9 @@ public final class Planner {
     if (stack.newest().filter(newest -> newest.getState() == State.RESTORING && newest.getWaitsFor().isEmpty()).isPresent()) {
       throw busy(stack);
     }
-    return CompletableFuture.supplyAsync(() -> new DeployPlan(parts, stack, target.apply(stack), author.build(), managerId),
-        workers).thenCompose(plan -> isDeclined(plan) ? CompletableFuture.completedFuture(plan) : plan.complete(workers))
+    return CompletableFuture
+        .supplyAsync(() -> new DeployPlan(parts, stack, target.apply(stack), author.build(), managerId, options), workers)
+        .thenCompose(plan -> isDeclined(plan) ? CompletableFuture.completedFuture(plan) : plan.complete(workers))
         .thenApply(plan -> tx -> store(plan, stack, Calls.unfiltered(tx)));
   }
 

@@ -1,10 +1,14 @@
 package io.swarmd.stacks.plan;
 
+import com.google.common.base.Supplier;
+import com.google.common.base.Suppliers;
+import io.swarmd.api.Network;
 import io.swarmd.api.Node;
 import io.swarmd.api.Resources;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.model.access.QuotaUse;
+import io.swarmd.model.network.SubnetUse;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.rollout.TaskRole;
 import io.swarmd.model.task.TaskStates;
@@ -12,40 +16,62 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
+import io.swarmd.store.rules.HeldAddresses;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Tracks the reservations and the quota that the second task sets of one deploy need. */
+/** Tracks the reservations, the quota and the addresses that the second task sets of one deploy need. */
 final class Room {
+
+  private static final String NO_ROOM = "there is no room for both versions";
 
   private final StoreView view;
   private final Map<String, Available> free = new HashMap<>();
+  private final Map<String, Long> freeAddresses = new HashMap<>();
+  private final Supplier<HeldAddresses> addresses;
   private QuotaUse added = QuotaUse.NONE;
 
   Room(StoreView view) {
     this.view = view;
+    this.addresses = Suppliers.memoize(() -> new HeldAddresses(view, this::stays));
   }
 
-  /** False only if the new tasks need the place of the old ones. If they fit nowhere, the old ones must keep serving. */
-  boolean claim(Service next, List<Node> nodes, List<Task> old) {
+  /**
+   * Claims room for the new tasks next to the old ones. Returns what is lacking if they need the place of the old ones. If they
+   * fit nowhere, the old ones must keep serving, so that is no obstacle.
+   */
+  Optional<String> claim(Service next, List<Node> nodes, List<Task> old) {
     long replicas = next.getSpec().getReplicated().getReplicas();
     QuotaUse quota = QuotaUse.of(next.getSpec().getTask()).times(replicas);
     if (Teams.of(next, view).filter(QuotaUse::isLimited)
         .flatMap(team -> Teams.use(team, _ -> true, view).plus(added).rejection(team, quota)).isPresent()) {
-      return false;
+      return Optional.of(NO_ROOM);
     }
-    Resources asked = Available.reservedBy(next.getSpec().getTask());
-    if (Available.asksForAny(asked)) {
+    List<Network> networks = old.getFirst().getNetworksList().stream()
+        .flatMap(attachment -> view.get(Table.NETWORK, attachment.getNetwork().getId()).stream()).toList();
+    for (Network network : networks) {
+      if (freeAddresses(network) < replicas && freeAddresses(network) + old.size() >= replicas) {
+        return Optional.of("network " + Table.NETWORK.objectName(network) + " has too few addresses for both versions");
+      }
+    }
+    if (Available.asksForAny(Available.reservedBy(next.getSpec().getTask()))) {
       Optional<Map<String, Available>> left = place(next, nodes, List.of());
       if (left.isEmpty()) {
-        return place(next, nodes, old).isEmpty();
+        return place(next, nodes, old).map(_ -> NO_ROOM);
       }
       free.putAll(left.get());
     }
     added = added.plus(quota);
-    return true;
+    networks.forEach(network -> freeAddresses.put(network.getId(), freeAddresses(network) - replicas));
+    return Optional.empty();
+  }
+
+  /** No IPv6 subnet is that small. */
+  private long freeAddresses(Network network) {
+    return freeAddresses.computeIfAbsent(network.getId(), _ -> addresses.get().in(network).stream()
+        .filter(use -> use.subnet().isIpv4()).map(SubnetUse::left).reduce(Long::sum).orElse((long) Integer.MAX_VALUE));
   }
 
   /** Returns what is left on the nodes, if all replicas fit once these tasks have stopped. */
@@ -68,15 +94,19 @@ final class Room {
     return missing == 0 ? Optional.of(left) : Optional.empty();
   }
 
-  /** The sets that an earlier deploy has just given up are about to stop. */
   private Available unreserved(Node node) {
     Available available = Available.of(node);
     for (Task task : view.find(Index.TASK_BY_NODE, node.getId())) {
-      if (TaskStates.wanted(task) && !TaskStates.terminal(task) && view.get(Table.SERVICE, task.getServiceId())
-          .filter(service -> TaskRole.of(service, task) != TaskRole.DROPPED).isPresent()) {
+      if (stays(task)) {
         available = available.minus(Available.reservedBy(task.getSpec()), List.of());
       }
     }
     return available;
+  }
+
+  /** The sets that an earlier deploy has just given up are about to stop. */
+  private boolean stays(Task task) {
+    return TaskStates.wanted(task) && !TaskStates.terminal(task) && view.get(Table.SERVICE, task.getServiceId())
+        .filter(service -> TaskRole.of(service, task) == TaskRole.DROPPED).isEmpty();
   }
 }

@@ -1,5 +1,7 @@
 package io.swarmd.stacks.revision;
 
+import com.google.common.base.Supplier;
+import com.google.common.base.Suppliers;
 import io.swarmd.api.ListServiceStatusesRequest;
 import io.swarmd.api.ListServiceStatusesResponse.ServiceStatus;
 import io.swarmd.api.Service;
@@ -11,11 +13,8 @@ import io.swarmd.controlapi.service.Services;
 import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.drift.TaskDrift;
-import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.progress.ServiceProgress;
-import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.rollout.TaskRole;
-import io.swarmd.model.route.Route;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
@@ -25,27 +24,50 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.move.TaskMoves;
-import io.swarmd.store.route.RouteTable;
+import io.swarmd.store.rules.ServiceTraits;
+import io.swarmd.store.rules.TaskVerdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** The tasks of one service, as a deploy judges them. Pure. */
-public record ServiceTasks(Service service, StoreView view) {
+/** The tasks of one service in one state of the store, as a deploy judges them. It lists them once. Not thread-safe. */
+public final class ServiceTasks {
 
   private static final Duration EARLY_EXIT = Duration.ofMinutes(2);
 
-  private Collection<Task> all() {
-    return view.find(Index.TASK_BY_SERVICE, service.getId());
+  private final Service service;
+  private final StoreView view;
+  private final Supplier<Collection<Task>> all;
+  private final Supplier<List<Task>> current = Suppliers.memoize(this::findCurrent);
+
+  public ServiceTasks(Service service, StoreView view) {
+    this.service = service;
+    this.view = view;
+    this.all = Suppliers.memoize(() -> view.find(Index.TASK_BY_SERVICE, service.getId()));
   }
 
-  /** The routes to these tasks, also those in Traefik's labels. */
-  public List<Route> routes() {
-    Service version = service.toBuilder().clearRollout().build();
-    return UnreadableRecordException.skipping(() -> RouteTable.requestedBy(version, view)).orElse(List.of()).stream()
-        .filter(route -> route.redirect().isEmpty()).toList();
+  public Service service() {
+    return service;
+  }
+
+  public StoreView view() {
+    return view;
+  }
+
+  public Collection<Task> all() {
+    return all.get();
+  }
+
+  /** Of its current spec. */
+  public ServiceTraits traits() {
+    return new ServiceTraits(service, view);
+  }
+
+  /** Of the version that this task runs. */
+  public ServiceTraits traits(Task task) {
+    return new ServiceTraits(SlotVersions.of(service, task), view);
   }
 
   /** Whether tasks of the current spec have failed since then, and all of them early. */
@@ -61,12 +83,27 @@ public record ServiceTasks(Service service, StoreView view) {
 
   /** Those that run and get traffic, of any version. */
   public List<Task> serving() {
-    return all().stream().filter(task -> isRunning(task) && TaskRole.of(service, task).getsTraffic())
+    return all().stream().filter(task -> works(task) && TaskRole.of(service, task).getsTraffic())
         .filter(task -> !TaskMoves.isUnverified(task)).toList();
+  }
+
+  /** Those of the current spec that clients could use, with or without traffic. */
+  public List<Task> working() {
+    return current().stream().filter(this::works).toList();
+  }
+
+  /** A task of the previous version that still runs next to the new ones. */
+  public Optional<Task> oldTask() {
+    return all().stream().filter(task -> works(task) && TaskRole.of(service, task) != TaskRole.DROPPED)
+        .filter(task -> !SlotVersions.isNewest(service, Slot.of(task), task.getTaskSet())).min(TaskTime.FIRST_MADE_FIRST);
   }
 
   /** Those of the current spec or job run, also ended ones. */
   public List<Task> current() {
+    return current.get();
+  }
+
+  private List<Task> findCurrent() {
     if (Specs.isJob(service.getSpec())) {
       return all().stream().filter(task -> task.getJobIteration().equals(service.getJobStatus().getJobIteration())).toList();
     }
@@ -75,12 +112,8 @@ public record ServiceTasks(Service service, StoreView view) {
         .filter(task -> SlotVersions.isNewest(service, Slot.of(task), task.getTaskSet()) && !drift.dirty(task)).toList();
   }
 
-  public boolean isRunning(Task task) {
-    return TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING && isOnLiveNode(task);
-  }
-
-  private boolean isOnLiveNode(Task task) {
-    return view.get(Table.NODE, task.getNodeId()).filter(node -> !NodeFitness.down(node)).isPresent();
+  private boolean works(Task task) {
+    return TaskVerdict.of(task, view).serves();
   }
 
   /** Whether it has no tasks on purpose. */
@@ -104,14 +137,13 @@ public record ServiceTasks(Service service, StoreView view) {
   }
 
   public ServiceProgress progress() {
-    List<Task> current = current();
     ServiceStatus.Builder status = new Services()
         .statuses(ListServiceStatusesRequest.newBuilder().addServices(service.getId()).build()).apply(view).getStatuses(0)
         .toBuilder();
     if (service.getRollout().getOfDeploy()) {
-      status.setRunningTasks(current.stream().filter(this::isRunning).count());
+      status.setRunningTasks(working().size());
     }
-    return ServiceProgress.of(service, service, status.build(), current, _ -> Optional.empty());
+    return ServiceProgress.of(service, service, status.build(), current(), _ -> Optional.empty());
   }
 
   /** Whether it is a job that a write would interrupt. One that only retries, or cannot start, is not. */
@@ -131,7 +163,8 @@ public record ServiceTasks(Service service, StoreView view) {
   }
 
   private boolean isWorking(Task task) {
-    return task.getDesiredState() == TaskState.COMPLETE && TaskStates.onAgent(task) && isOnLiveNode(task)
+    return task.getDesiredState() == TaskState.COMPLETE && TaskStates.onAgent(task)
+        && TaskVerdict.of(task, view) != TaskVerdict.LOST
         && (TaskStates.mayHaveOutput(task) || task.getStatus().getErr().isEmpty());
   }
 }

@@ -2,7 +2,6 @@ package io.swarmd.stacks.revision;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.TextFormat;
-import io.swarmd.api.PortConfig;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.drift.NormalForm;
@@ -14,14 +13,12 @@ import io.swarmd.model.route.Route;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.storage.VolumeWriter;
-import io.swarmd.store.stack.OverlapObstacles;
+import io.swarmd.store.rules.ServiceTraits;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** What deploys need to know about service specs. Pure. */
 public final class Specs {
@@ -63,19 +60,6 @@ public final class Specs {
     return ResolvedImages.exactReference(spec.getTask().getContainer());
   }
 
-  /** The TCP ports in the container that published ports and routes lead to. */
-  public static Set<Integer> declaredPorts(ServiceSpec spec) {
-    return declaredPorts(spec, Route.of(spec.getAnnotations()));
-  }
-
-  public static Set<Integer> declaredPorts(ServiceSpec spec, List<Route> routes) {
-    Stream<Integer> published = spec.getEndpoint().getPortsList().stream()
-        .filter(port -> port.getProtocol() == PortConfig.Protocol.TCP).map(PortConfig::getTargetPort);
-    return Stream.concat(published,
-            routes.stream().filter(route -> route.redirect().isEmpty()).map(route -> route.portIn(spec.getEndpoint())))
-        .collect(Collectors.toCollection(TreeSet::new));
-  }
-
   /** Whether both need the same published port or fixed address. */
   public static boolean sharePort(ServiceSpec one, ServiceSpec other) {
     return PortConflict.withOthers(one.getEndpoint(), "", List.of(Service.newBuilder().setId(name(other)).setSpec(other).build()))
@@ -93,7 +77,7 @@ public final class Specs {
   /** Whether the earlier spec would run another image on files that the current database may have converted. */
   public static boolean downgradesDatabase(ServiceSpec current, ServiceSpec earlier) {
     boolean hasSameFiles = shareData(current, earlier) || (name(current).equals(name(earlier))
-        && OverlapObstacles.hasWritableMount(current) && VolumeWriter.mounts(current).equals(VolumeWriter.mounts(earlier)));
+        && ServiceTraits.writtenMount(current).isPresent() && VolumeWriter.mounts(current).equals(VolumeWriter.mounts(earlier)));
     return hasSameFiles && (VolumeWriter.isDatabase(current) || VolumeWriter.isDatabase(earlier))
         && !image(current).equals(image(earlier));
   }

@@ -3,19 +3,19 @@ package io.swarmd.stacks.verify;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.DeployStep.Baseline;
+import io.swarmd.api.v1.DeployStep.Response;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.model.rollout.RequestCounts.Counts;
-import io.swarmd.model.route.Route;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.stacks.revision.ServiceTasks;
-import io.swarmd.stacks.revision.Specs;
+import io.swarmd.store.rules.ServiceTraits;
 import io.swarmd.store.stack.TaskProbes;
 import io.swarmd.store.stack.TaskProbes.Served;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -29,37 +29,86 @@ public record Baselines(TaskProbes probes, RequestCounts counts, EventLoop loop)
   /** Linux assigns these to programs that ask for any port, so the next task has others. */
   private static final int FIRST_EPHEMERAL_PORT = 32_768;
   private static final int MAX_PORTS = 32;
+  private static final int MAX_REQUESTED_PORTS = 4;
+  private static final int MAX_FAILED_PAGES = 16;
 
-  /** Empty if no task runs, or its node cannot tell. Never fails. */
-  public CompletableFuture<Optional<Baseline>> of(ServiceTasks tasks) {
+  /**
+   * Empty if no task runs, or its node cannot tell. Never fails.
+   *
+   * @param next the version that will be compared with it
+   */
+  public CompletableFuture<Optional<Baseline>> of(ServiceTasks tasks, ServiceSpec next) {
     List<Task> serving = tasks.serving();
     if (serving.isEmpty()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     Counts total = serving.stream().flatMap(task -> counts.of(task.getId()).stream()).reduce(new Counts(0, 0), Counts::plus);
-    return of(Collections.min(serving, TaskTime.FIRST_MADE_FIRST), tasks, total);
+    List<String> failedPages = serving.stream().flatMap(task -> counts.failedPages(task.getId()).stream()).map(Page::of)
+        .map(Page::url).distinct().limit(MAX_FAILED_PAGES).toList();
+    double errorRatio = (double) total.bad() / Math.max(1, total.all());
+    return of(Collections.min(serving, TaskTime.FIRST_MADE_FIRST), tasks.traits(), next).thenApply(found ->
+        found.map(baseline -> baseline.toBuilder().setErrorRatio(errorRatio).addAllFailedPages(failedPages).build()));
   }
 
-  CompletableFuture<Optional<Baseline>> of(Task task, ServiceTasks tasks, Counts total) {
-    ServiceSpec spec = tasks.service().getSpec();
+  CompletableFuture<Optional<Baseline>> of(Task task, ServiceTraits version, ServiceSpec next) {
+    String path = DeployLabels.path(next);
+    List<Response> routes = path.equals(DeployLabels.NO_PATH) ? List.of()
+        : version.routes().stream().map(route -> Response.newBuilder().setRoute(route.name()).setPath(path).build()).toList();
     // A node that is too busy to respond is no reason to check less.
-    CompletableFuture<Optional<Served>> probe = probes.probe(task, spec.getAnnotations()).exceptionally(_ -> assumed(spec));
-    loop.schedule(TIMEOUT, () -> probe.complete(assumed(spec)));
-    return probe.thenApply(served -> served.map(known -> baseline(known, tasks, total)));
+    Optional<Served> assumed = Optional.of(new Served(version.declaredPorts(),
+        routes.stream().collect(Collectors.toMap(Requests::key, _ -> 0)))).filter(served -> !served.ports().isEmpty());
+    return ask(task, routes, version, assumed).thenCompose(found -> {
+      if (found.isEmpty()) {
+        return CompletableFuture.completedFuture(Optional.empty());
+      }
+      Baseline.Builder baseline = ports(found.get(), version);
+      routes.forEach(route -> addBest(List.of(route), found.get(), baseline));
+      return withPortResponses(baseline, task, version, path).thenApply(Optional::of);
+    });
   }
 
-  private static Optional<Served> assumed(ServiceSpec spec) {
-    Map<String, Integer> routes = Route.of(spec.getAnnotations()).stream().filter(route -> route.redirect().isEmpty())
-        .collect(Collectors.toMap(Route::name, _ -> 0, (first, _) -> first));
-    return Optional.of(new Served(Specs.declaredPorts(spec), routes)).filter(served -> !served.ports().isEmpty());
+  private CompletableFuture<Optional<Served>> ask(Task task, List<Response> requests, ServiceTraits version,
+      Optional<Served> otherwise) {
+    CompletableFuture<Optional<Served>> probe = probes.probe(task, Requests.of(requests, version)).exceptionally(_ -> otherwise);
+    loop.schedule(TIMEOUT, () -> probe.complete(otherwise));
+    return probe;
   }
 
-  private static Baseline baseline(Served served, ServiceTasks tasks, Counts total) {
-    Set<Integer> declared = Specs.declaredPorts(tasks.service().getSpec(), tasks.routes());
-    return Baseline.newBuilder().addAllDeclaredPorts(declared).setErrorRatio((double) total.bad() / Math.max(1, total.all()))
-        .addAllPorts(served.ports().stream().filter(port -> port < FIRST_EPHEMERAL_PORT || declared.contains(port)).sorted()
-            .limit(MAX_PORTS).toList())
-        .addAllRoutes(served.statuses().entrySet().stream().filter(route -> route.getValue() < Expectation.SERVER_ERROR)
-            .map(Map.Entry::getKey).sorted().toList()).build();
+  private static Baseline.Builder ports(Served served, ServiceTraits version) {
+    Set<Integer> declared = version.declaredPorts();
+    return Baseline.newBuilder().addAllDeclaredPorts(declared).addAllPorts(served.ports().stream()
+        .filter(port -> port < FIRST_EPHEMERAL_PORT || declared.contains(port)).sorted().limit(MAX_PORTS).toList());
+  }
+
+  private CompletableFuture<Baseline> withPortResponses(Baseline.Builder baseline, Task task, ServiceTraits version,
+      String path) {
+    Set<Integer> routed = version.routes().stream().map(version::portOf).collect(Collectors.toSet());
+    List<List<Response>> byPort = Expectation.usedPorts(baseline.getPortsList(), version.declaredPorts()).stream()
+        .filter(port -> !routed.contains(port) && Requests.maySpeakHttp(version.spec(), port)).limit(MAX_REQUESTED_PORTS)
+        .map(port -> Requests.candidates(version, task, port).stream().map(one -> one.toBuilder().setPath(path).build()).toList())
+        .toList();
+    if (byPort.isEmpty() || path.equals(DeployLabels.NO_PATH)) {
+      return CompletableFuture.completedFuture(baseline.build());
+    }
+    return ask(task, byPort.stream().flatMap(List::stream).toList(), version, Optional.empty()).thenApply(found -> {
+      found.ifPresent(served -> byPort.forEach(candidates -> addBest(candidates, served, baseline)));
+      return baseline.build();
+    });
+  }
+
+  /** Adds the first request that the task has accepted. Without one, a client error still shows that it works. */
+  private static void addBest(List<Response> candidates, Served served, Baseline.Builder baseline) {
+    List<Response> responses = candidates.stream().filter(request -> served.statuses().containsKey(Requests.key(request)))
+        .map(request -> request.toBuilder().setStatus(served.statuses().get(Requests.key(request))).build())
+        .filter(response -> response.getStatus() < Expectation.SERVER_ERROR).toList();
+    if (responses.isEmpty()) {
+      return;
+    }
+    Response best = responses.stream().filter(Expectation::isSuccess).findFirst().orElse(responses.getFirst());
+    baseline.addResponses(best);
+    if (!best.getRoute().isEmpty()) {
+      // A leader of release 0.6 reads only this.
+      baseline.addRoutes(best.getRoute());
+    }
   }
 }

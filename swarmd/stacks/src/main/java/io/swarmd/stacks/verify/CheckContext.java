@@ -5,6 +5,7 @@ import io.swarmd.store.control.AsyncCall;
 import io.swarmd.store.control.CallPolicy;
 import io.swarmd.store.stack.TaskProbes;
 import io.swarmd.store.stack.TaskProbes.Served;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -16,4 +17,9 @@ import java.util.function.Function;
  * @param wakeAt has them run again at that time
  */
 public record CheckContext(TaskProbes probes, RequestCounts counts, Function<CallPolicy, AsyncCall<Optional<Served>>> newCall,
-    Consumer<Instant> wakeAt) {}
+    Consumer<Instant> wakeAt) {
+
+  TaskCheck newCheck(Duration steady, Instant now) {
+    return new TaskCheck(newCall.apply(TaskCheck.POLICY), steady, now);
+  }
+}

@@ -1,12 +1,18 @@
 package io.swarmd.stacks.verify;
 
-import io.swarmd.api.ServiceSpec;
+import com.google.common.collect.Sets;
 import io.swarmd.api.v1.DeployStep.Baseline;
+import io.swarmd.api.v1.DeployStep.Response;
+import io.swarmd.api.v1.StackRevisionOrBuilder;
 import io.swarmd.model.route.Route;
-import io.swarmd.model.update.HealthChecks;
-import io.swarmd.stacks.revision.Specs;
+import io.swarmd.stacks.verify.Finding.Kind;
+import io.swarmd.store.rules.ServiceTraits;
 import io.swarmd.store.stack.TaskProbes.Served;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -15,49 +21,134 @@ import java.util.stream.Collectors;
 /**
  * What the tasks of a new version must serve, because the old ones did. Pure.
  *
+ * @param responses the requests, each with the status that it must not be worse than; 0 allows all below 500
  * @param needsAnyPort whether they must listen at all
  * @param fixedPorts all declared ports, if the old tasks lacked some; a version that listens on these needs no others
+ * @param optionalPorts the old tasks listened on them, but nothing shows that clients use them
  */
-record Expectation(Set<Integer> ports, Set<String> routes, boolean needsAnyPort, Set<Integer> fixedPorts) {
+public record Expectation(Set<Integer> ports, List<Response> responses, boolean needsAnyPort, Set<Integer> fixedPorts,
+    Set<Integer> optionalPorts) {
 
   static final int SERVER_ERROR = 500;
-  static final Expectation NOTHING = new Expectation(Set.of(), Set.of(), false, Set.of());
+  private static final int CLIENT_ERROR = 400;
+  /** A probe each second may exceed a rate limit, which shows that the program works. */
+  private static final int TOO_MANY_REQUESTS = 429;
+  private static final Set<Integer> NOT_YET = Set.of(502, 503, 504);
 
-  /** @param isRollback then the baseline is of a version that may listen on wrong ports */
-  static Expectation of(Baseline old, ServiceSpec next, List<Route> nextRoutes, boolean isRollback) {
-    if (HealthChecks.isDefinedIn(next)) {
-      return NOTHING;
+  /** How much a version may differ from the one that it replaces. */
+  public enum Tolerance {
+    NONE,
+    /** The baseline is of a version that may listen on wrong ports, and serve other pages. */
+    ROLLBACK,
+    ACCEPTED_CHANGES;
+
+    public static Tolerance of(StackRevisionOrBuilder revision) {
+      if (revision.getAcceptsChanges()) {
+        return ACCEPTED_CHANGES;
+      }
+      return revision.getRollbackTo() == 0 ? NONE : ROLLBACK;
     }
-    Set<Integer> declared = Specs.declaredPorts(next, nextRoutes);
-    Set<Integer> ports = new TreeSet<>(old.getPortsList());
-    boolean hasMoved = ports.removeIf(port -> old.getDeclaredPortsList().contains(port) && !declared.contains(port));
-    if (hasMoved) {
-      declared.stream().filter(port -> !old.getDeclaredPortsList().contains(port)).forEach(ports::add);
-    }
-    if (isRollback) {
+  }
+
+  public static Expectation of(Baseline old, ServiceTraits next, Tolerance tolerance) {
+    Set<Integer> declared = next.declaredPorts();
+    List<Integer> dropped = old.getPortsList().stream()
+        .filter(port -> old.getDeclaredPortsList().contains(port) && !declared.contains(port)).toList();
+    List<Integer> added =
+        declared.stream().filter(port -> !dropped.isEmpty() && !old.getDeclaredPortsList().contains(port)).toList();
+    Set<Integer> all = new TreeSet<>(old.getPortsList());
+    dropped.forEach(all::remove);
+    all.addAll(added);
+    Set<Integer> ports = new TreeSet<>(usedPorts(all, declared));
+    if (tolerance != Tolerance.NONE) {
       ports.retainAll(declared);
     }
-    Set<String> routes = new TreeSet<>(old.getRoutesList());
-    routes.retainAll(nextRoutes.stream().map(Route::name).toList());
+    Map<Integer, Integer> moved =
+        dropped.size() == 1 && added.size() == 1 ? Map.of(dropped.getFirst(), added.getFirst()) : Map.of();
+    List<Response> responses = responses(old, next, moved, tolerance).stream()
+        .filter(response -> !response.getRoute().isEmpty() || ports.contains(response.getPort())).toList();
     boolean wasBroken = !old.getPortsList().containsAll(old.getDeclaredPortsList());
-    return new Expectation(ports, routes, isRollback && old.getPortsCount() > 0, wasBroken ? declared : Set.of());
+    Set<Integer> optional = tolerance == Tolerance.NONE ? Sets.difference(all, ports).immutableCopy() : Set.of();
+    boolean needsAnyPort = tolerance != Tolerance.NONE && !all.isEmpty();
+    return new Expectation(ports, responses, needsAnyPort, wasBroken ? declared : Set.of(), optional);
   }
 
-  /** What the task certainly does wrong. */
-  Optional<String> fault(Served served) {
-    String actual = served.ports().isEmpty() ? ""
-        : ", only on " + served.ports().stream().sorted().map(Object::toString).collect(Collectors.joining(", "));
+  /** Next to a declared port, others are often those of debuggers or metrics. */
+  static List<Integer> usedPorts(Collection<Integer> listening, Set<Integer> declared) {
+    List<Integer> used = listening.stream().filter(declared::contains).toList();
+    return used.isEmpty() ? List.copyOf(listening) : used;
+  }
+
+  private static List<Response> responses(Baseline old, ServiceTraits next, Map<Integer, Integer> moved, Tolerance tolerance) {
+    if (tolerance == Tolerance.ACCEPTED_CHANGES) {
+      return List.of();
+    }
+    Set<String> routes = next.routes().stream().map(Route::name).collect(Collectors.toSet());
+    List<Response> known = old.getResponsesCount() > 0 ? old.getResponsesList()
+        : old.getRoutesList().stream().map(route -> Response.newBuilder().setRoute(route).build()).toList();
+    return known.stream().filter(response -> response.getRoute().isEmpty() || routes.contains(response.getRoute()))
+        .map(response -> response.toBuilder().setPort(moved.getOrDefault(response.getPort(), response.getPort()))
+            .setStatus(tolerance == Tolerance.NONE ? response.getStatus() : 0).build()).toList();
+  }
+
+  static boolean isSuccess(Response response) {
+    return response.getStatus() > 0 && response.getStatus() < CLIENT_ERROR;
+  }
+
+  boolean isEmpty() {
+    return ports.isEmpty() && responses.isEmpty() && !needsAnyPort;
+  }
+
+  Finding judge(Served served) {
     boolean isFixed = !fixedPorts.isEmpty() && served.ports().containsAll(fixedPorts);
-    return ports.stream().filter(port -> !isFixed && !served.ports().contains(port)).findFirst()
-        .map(port -> "does not listen on port " + port + actual)
-        .or(() -> Optional.of("listens on no port").filter(_ -> needsAnyPort && served.ports().isEmpty()))
-        .or(() -> routes.stream().filter(route -> served.statuses().getOrDefault(route, 0) >= SERVER_ERROR).findFirst()
-            .map(route -> "responds to " + route + " with status " + served.statuses().get(route)));
+    Optional<Integer> missing = ports.stream().filter(port -> !isFixed && !served.ports().contains(port)).findFirst();
+    if (missing.isPresent()) {
+      return new Finding(Kind.NOT_LISTENING,
+          "does not listen on port " + missing.get() + (served.ports().isEmpty() ? "" : ", only on " + list(served.ports())));
+    }
+    if (needsAnyPort && served.ports().isEmpty()) {
+      return new Finding(Kind.NOT_LISTENING, "listens on no port");
+    }
+    return responses.stream().filter(expected -> !expected.getRoute().isEmpty() || served.ports().contains(expected.getPort()))
+        .map(expected -> judge(expected, served)).max(Comparator.comparing(Finding::kind)).orElse(Finding.WORKS);
   }
 
-  /** Like {@link #fault}, and includes requests that timed out. */
-  Optional<String> unmet(Served served) {
-    return fault(served).or(() -> routes.stream().filter(route -> !served.statuses().containsKey(route)).findFirst()
-        .map(route -> "does not respond to " + route));
+  private static Finding judge(Response expected, Served served) {
+    String key = Requests.key(expected);
+    Integer status = served.statuses().get(key);
+    if (status == null) {
+      return new Finding(Kind.UNKNOWN, "does not respond " + where(expected));
+    }
+    if (status < (isSuccess(expected) ? CLIENT_ERROR : SERVER_ERROR) || status == TOO_MANY_REQUESTS) {
+      return Finding.WORKS;
+    }
+    return new Finding(NOT_YET.contains(status) ? Kind.UNAVAILABLE : Kind.WRONG,
+        "responds " + where(expected) + " with status " + status, status, served.bodies().getOrDefault(key, ""));
+  }
+
+  private static String where(Response request) {
+    String path = request.getPath().isEmpty() ? "" : " at " + request.getPath();
+    return (request.getRoute().isEmpty() ? "on " : "to ") + Requests.key(request) + path;
+  }
+
+  /** What a working task lacks nevertheless. */
+  Optional<String> remark(Served served) {
+    Set<Integer> missing = Sets.difference(optionalPorts, served.ports());
+    return missing.isEmpty() ? Optional.empty() : Optional.of("no longer listens on port " + list(missing));
+  }
+
+  /** For users, such as "listens on port 80". */
+  public List<String> describe() {
+    List<String> checks = new ArrayList<>();
+    if (!ports.isEmpty() || needsAnyPort) {
+      checks.add(ports.isEmpty() ? "listens on a port" : "listens on port " + list(ports));
+    }
+    responses.forEach(response -> checks.add("responds " + where(response)
+        + (isSuccess(response) ? " without an error" : " without a server error")));
+    return checks;
+  }
+
+  private static String list(Set<Integer> ports) {
+    return ports.stream().sorted().map(Object::toString).collect(Collectors.joining(", "));
   }
 }

@@ -1,15 +1,12 @@
 package io.swarmd.stacks.verify;
 
 import io.swarmd.api.Service;
-import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.DeployStep.Baseline;
 import io.swarmd.api.v1.TaskMove.Step;
 import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.rollout.DeployLabels;
-import io.swarmd.model.rollout.RequestCounts.Counts;
 import io.swarmd.model.task.TaskStates;
-import io.swarmd.stacks.revision.ServiceTasks;
 import io.swarmd.store.Change;
 import io.swarmd.store.Interest;
 import io.swarmd.store.StoreView;
@@ -20,6 +17,8 @@ import io.swarmd.store.control.CallPolicy;
 import io.swarmd.store.control.CallResult;
 import io.swarmd.store.control.Reconciler;
 import io.swarmd.store.move.TaskMoves;
+import io.swarmd.store.rules.ServiceTraits;
+import io.swarmd.store.rules.TaskVerdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -75,8 +74,8 @@ public final class MoveVerifier extends Reconciler<String> {
       return;
     }
     Task task = found.orElseThrow();
-    Step next = view.get(Table.TASK, task.getMove().getOldTaskId()).filter(TaskMoves::isRunning)
-        .map(old -> nextStep(task, old, new ServiceTasks(SlotVersions.of(service.get(), task), view), now))
+    Step next = view.get(Table.TASK, task.getMove().getOldTaskId()).filter(old -> TaskVerdict.asReported(old).runs())
+        .map(old -> nextStep(task, old, new ServiceTraits(SlotVersions.of(service.get(), task), view), now))
         .orElse(Step.START_FIRST);
     if (next == task.getMove().getStep()) {
       // The end of the old task does not wake this loop.
@@ -87,7 +86,7 @@ public final class MoveVerifier extends Reconciler<String> {
     }
   }
 
-  private Step nextStep(Task task, Task old, ServiceTasks tasks, Instant now) {
+  private Step nextStep(Task task, Task old, ServiceTraits version, Instant now) {
     Step step = task.getMove().getStep();
     AsyncCall<Optional<Baseline>> call = oldTasks.computeIfAbsent(task.getId(), id -> newCall(id, POLICY));
     if (call.result().orElse(null) instanceof CallResult.Succeeded(Optional<Baseline> found)) {
@@ -95,25 +94,25 @@ public final class MoveVerifier extends Reconciler<String> {
       if (step == Step.UNDECIDED) {
         return baseline.getPortsCount() > 0 ? Step.VERIFYING : Step.STOP_FIRST;
       }
-      return step == Step.VERIFYING && TaskMoves.isRunning(task) ? verify(task, baseline, tasks, now) : step;
+      return step == Step.VERIFYING && TaskVerdict.asReported(task).serves() ? verify(task, baseline, version, now) : step;
     }
     if (call.isReady()) {
-      call.start(now, () -> baselines.of(old, tasks, new Counts(0, 0)));
+      call.start(now, () -> baselines.of(old, version, version.spec()));
     }
     return step;
   }
 
-  private Step verify(Task task, Baseline baseline, ServiceTasks tasks, Instant now) {
-    ServiceSpec spec = tasks.service().getSpec();
-    Expectation expected = Expectation.of(baseline, spec, tasks.routes(), false);
-    TaskCheck check = checks.computeIfAbsent(task.getId(), id -> new TaskCheck(newCall(id, TaskCheck.POLICY), false, now));
-    if (expected.equals(Expectation.NOTHING) || check.works()) {
+  private Step verify(Task task, Baseline baseline, ServiceTraits version, Instant now) {
+    Expectation expected = Expectation.of(baseline, version, Expectation.Tolerance.NONE);
+    TaskCheck check =
+        checks.computeIfAbsent(task.getId(), id -> new TaskCheck(newCall(id, TaskCheck.POLICY), TaskCheck.STEADY, now));
+    if (expected.isEmpty() || check.works()) {
       return Step.START_FIRST;
     }
-    if (check.hasFailed(DeployLabels.timeout(spec), now)) {
+    if (check.isLate(DeployLabels.timeout(version.spec()), now)) {
       return Step.FAILED;
     }
-    check.probe(() -> baselines.probes().probe(task, spec.getAnnotations()), expected, now)
+    check.probe(() -> baselines.probes().probe(task, Requests.of(expected.responses(), version)), expected, now)
         .ifPresent(at -> enqueueAt(task.getId(), at));
     return Step.VERIFYING;
   }

@@ -11,7 +11,6 @@ import io.swarmd.api.v1.StackRevision;
 import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.progress.ServiceProgress;
 import io.swarmd.model.reason.ReasonCode;
-import io.swarmd.model.reason.RunningMessage;
 import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.rollout.DeployLabels;
@@ -23,9 +22,8 @@ import io.swarmd.model.update.StuckTimer;
 import io.swarmd.model.update.Survival;
 import io.swarmd.orchestrator.enforcer.Rejection;
 import io.swarmd.stacks.revision.ServiceTasks;
-import io.swarmd.store.Index;
-import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.rules.TaskVerdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -36,50 +34,54 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.stream.Collectors;
 
-/** Judges one service of a deploy. Its timers are in memory, so a new leader starts them again. */
-public final class ServiceCheck {
+/** Judges one service of a deploy. */
+final class ServiceCheck {
 
   private final CheckContext context;
-  private final Map<String, TaskCheck> checks = new LinkedHashMap<>();
-  private final ErrorBurst errors = new ErrorBurst();
+  private final ResponseCheck responses;
 
   /** Managers may delete a failed task as soon as it is replaced. */
   private final SequencedMap<String, Task> exited = new LinkedHashMap<>();
   private final Map<String, Instant> runningSince = new HashMap<>();
   private final StuckTimer stuck = new StuckTimer();
 
-  public ServiceCheck(CheckContext context) {
+  ServiceCheck(CheckContext context) {
     this.context = context;
+    this.responses = new ResponseCheck(context);
   }
 
-  /** Judges a service that has not been ready yet. */
-  public Verdict untilReady(StackRevision revision, DeployStep step, ServiceTasks tasks, Instant now) {
+  ResponseCheck responses() {
+    return responses;
+  }
+
+  Verdict untilReady(Pass pass, DeployStep step, ServiceTasks tasks, boolean isExcused) {
     if (tasks.isIdle()) {
       return new Verdict.Ready();
     }
     recordExits(step, tasks);
     if (tasks.awaitsPromotion()) {
-      return isSteady(tasks, now) ? new Verdict.Ready() : new Verdict.Waiting("");
+      return isSteady(tasks, pass.now()) ? new Verdict.Ready() : new Verdict.Waiting("");
     }
     ServiceProgress progress = tasks.progress();
-    Optional<DeployFailure> failure = progress.permanentFailure().filter(_ -> !isInitializing(revision, step, tasks))
-        .map(why -> failure(Reason.NOT_CONVERGED, step, tasks, why))
-        .or(() -> tooManyExits(step, tasks, allowedExits(revision, step))).or(() -> probe(revision, step, tasks, now))
-        .or(() -> stuck(revision, step, tasks, progress, now));
+    Optional<String> permanent = isInitializing(pass.revision(), step, tasks) ? Optional.empty() : progress.permanentFailure();
+    Optional<DeployFailure> failure = permanent.map(why -> failure(Reason.NOT_CONVERGED, pass, step, why))
+        .or(() -> tooManyExits(pass, step, allowedExits(pass.revision(), step)))
+        .or(() -> step.getVerified() ? responses.run(pass, step, tasks, isExcused) : Optional.empty())
+        .or(() -> stuck(pass, step, tasks, progress));
     if (failure.isPresent()) {
       return new Verdict.Failed(failure.get());
     }
-    if (!progress.reached()) {
+    // Docker's count of running tasks includes those that their nodes restart.
+    boolean isDown = tasks.current().stream().anyMatch(task -> TaskVerdict.of(task, tasks.view()) == TaskVerdict.DOWN);
+    if (!progress.reached() || isDown) {
       return new Verdict.Waiting("");
     }
     boolean isUpdating = progress.replacing() && !step.getOverlaps();
-    if (progress.job() || (isSteady(tasks, now) && !isUpdating && checks.values().stream().allMatch(TaskCheck::works))) {
+    if (progress.job() || (isSteady(tasks, pass.now()) && !isUpdating && responses.works())) {
       return new Verdict.Ready();
     }
-    return new Verdict.Waiting(checks.values().stream().map(TaskCheck::problem).filter(problem -> !problem.isEmpty())
-        .findFirst().map(problem -> "waiting, as " + newVersion(step) + problem).orElse(""));
+    return new Verdict.Waiting(responses.problem().map(problem -> "waiting, as " + Pass.newVersion(step) + problem).orElse(""));
   }
 
   /** A failure would remove the new service during its first start, so it gets the whole timeout. */
@@ -88,27 +90,15 @@ public final class ServiceCheck {
         && tasks.current().stream().anyMatch(task -> TaskReason.of(task).is(ReasonCode.NOT_HEALTHY_YET));
   }
 
-  /** Judges a service whose new version has the traffic. */
-  public Optional<DeployFailure> afterReady(StackRevision revision, DeployStep step, ServiceTasks tasks, Instant now) {
+  Optional<DeployFailure> afterReady(Pass pass, DeployStep step, ServiceTasks tasks, boolean isExcused) {
     if (!tasks.service().getRollout().getTrial().getFailure().isEmpty()) {
-      return tasks.progress().permanentFailure().map(why -> failure(Reason.NOT_CONVERGED, step, tasks, why));
+      return tasks.progress().permanentFailure().map(why -> failure(Reason.NOT_CONVERGED, pass, step, why));
     }
     if (!step.getVerified() || tasks.isIdle()) {
       return Optional.empty();
     }
     recordExits(step, tasks);
-    return tooManyExits(step, tasks, 0).or(() -> probe(revision, step, tasks, now)
-        .or(() -> errors.read(tasks.serving(), context.counts(), step.getBaseline().getErrorRatio(), now)
-            .map(why -> failure(Reason.ERROR_BURST, step, tasks, newVersion(step) + why)))
-        .filter(_ -> !hasLostTasks(revision, step, tasks.view())));
-  }
-
-  /** Errors say nothing about a version if a node has meanwhile taken down a task of the stack, such as its database. */
-  private static boolean hasLostTasks(StackRevision revision, DeployStep step, StoreView view) {
-    return revision.getStepsList().stream().flatMap(other -> view.find(Index.TASK_BY_SERVICE, other.getServiceId()).stream())
-        .filter(task -> Table.TASK.version(task) > step.getWrittenAt() && !TaskStates.leaving(task))
-        .anyMatch(task -> task.getStatus().getNodeWasAway() || TaskStates.lost(task)
-            || RunningMessage.of(task.getStatus()).phase() == RunningMessage.Phase.STOPPING_WITH_NODE);
+    return tooManyExits(pass, step, 0).or(() -> responses.run(pass, step, tasks, isExcused));
   }
 
   /** Tasks without traffic may fail until another service of their stage is up, which costs no request. */
@@ -139,38 +129,17 @@ public final class ServiceCheck {
         && !RestartRule.retriesAfterRuntimeFailure(task);
   }
 
-  private Optional<DeployFailure> tooManyExits(DeployStep step, ServiceTasks tasks, int allowed) {
+  private Optional<DeployFailure> tooManyExits(Pass pass, DeployStep step, int allowed) {
     if (exited.size() <= allowed) {
       return Optional.empty();
     }
     String error = exited.lastEntry().getValue().getStatus().getErr();
-    return Optional.of(failure(Reason.TASK_EXITED, step, tasks,
-        newVersion(step) + (error.isEmpty() ? "exited with code 0" : "failed: " + ProblemRules.line(error))));
-  }
-
-  private Optional<DeployFailure> probe(StackRevision revision, DeployStep step, ServiceTasks tasks, Instant now) {
-    ServiceSpec spec = tasks.service().getSpec();
-    Expectation expected = Expectation.of(step.getBaseline(), spec, tasks.routes(), revision.getRollbackTo() != 0);
-    List<Task> running =
-        expected.equals(Expectation.NOTHING) ? List.of() : tasks.current().stream().filter(tasks::isRunning).toList();
-    checks.keySet().retainAll(running.stream().map(Task::getId).collect(Collectors.toSet()));
-    Duration timeout = DeployLabels.timeout(spec);
-    for (Task task : running) {
-      boolean hadTraffic = step.getProgress() == Progress.DONE && Table.TASK.version(task) < step.getWrittenAt();
-      TaskCheck check =
-          checks.computeIfAbsent(task.getId(), _ -> new TaskCheck(context.newCall().apply(TaskCheck.POLICY), hadTraffic, now));
-      if (check.hasFailed(timeout, now)) {
-        String waited = check.wasConfirmed() ? "" : " (waited " + Durations.format(timeout) + ")";
-        return Optional.of(failure(Reason.NOT_SERVING, step, tasks, newVersion(step) + check.problem() + waited).toBuilder()
-            .setTaskId(task.getId()).build());
-      }
-      check.probe(() -> context.probes().probe(task, spec.getAnnotations()), expected, now).ifPresent(context.wakeAt());
-    }
-    return Optional.empty();
+    return Optional.of(failure(Reason.TASK_EXITED, pass, step,
+        Pass.newVersion(step) + (error.isEmpty() ? "exited with code 0" : "failed: " + ProblemRules.line(error))));
   }
 
   private boolean isSteady(ServiceTasks tasks, Instant now) {
-    List<Task> running = tasks.current().stream().filter(tasks::isRunning).toList();
+    List<Task> running = tasks.working();
     Duration period = Survival.waitTime(running, Survival.monitor(tasks.service().getSpec()));
     Optional<Instant> end = running.stream()
         .map(task -> runningSince.computeIfAbsent(task.getId(),
@@ -180,16 +149,16 @@ public final class ServiceCheck {
     return end.isEmpty();
   }
 
-  private Optional<DeployFailure> stuck(StackRevision revision, DeployStep step, ServiceTasks tasks, ServiceProgress progress,
-      Instant now) {
+  private Optional<DeployFailure> stuck(Pass pass, DeployStep step, ServiceTasks tasks, ServiceProgress progress) {
+    StackRevision revision = pass.revision();
     boolean isStuck = ServiceProgress.isStuck(tasks.service(), tasks.current()) || waitsInVain(revision, tasks);
     ServiceSpec spec = tasks.service().getSpec();
     Duration limit = Collections.max(List.of(WireTime.duration(revision.getStuckTimeout()), StuckTimer.limit(spec),
         isInitializing(revision, step, tasks) ? DeployLabels.timeout(spec) : Duration.ZERO));
-    if (stuck.observe(isStuck, progress.done(), now).compareTo(limit) <= 0) {
+    if (stuck.observe(isStuck, progress.done(), pass.now()).compareTo(limit) <= 0) {
       return Optional.empty();
     }
-    return Optional.of(failure(Reason.NOT_CONVERGED, step, tasks,
+    return Optional.of(failure(Reason.NOT_CONVERGED, pass, step,
         "service " + step.getName() + " did not converge within " + Durations.format(limit) + ": " + progress.summary()));
   }
 
@@ -201,14 +170,9 @@ public final class ServiceCheck {
         .allMatch(other -> other.getWaitsForOthers() || new ServiceTasks(other, tasks.view()).isConverged());
   }
 
-  private static String newVersion(DeployStep step) {
-    return "the new version of service " + step.getName() + " ";
-  }
-
-  public DeployFailure failure(Reason reason, DeployStep step, ServiceTasks tasks, String message) {
-    Optional<Task> example = Optional.ofNullable(exited.lastEntry()).map(Map.Entry::getValue)
-        .or(() -> tasks.current().stream().filter(TaskStates::mayHaveOutput).max(TaskTime.OLDEST_FIRST));
-    return DeployFailure.newBuilder().setReason(reason).setService(step.getName()).setMessage(message)
-        .setTaskId(example.map(Task::getId).orElse("")).build();
+  /** Names the task that has exited last, if there is one. */
+  DeployFailure failure(Reason reason, Pass pass, DeployStep step, String message) {
+    DeployFailure failure = pass.failure(reason, step, message);
+    return exited.isEmpty() ? failure : failure.toBuilder().setTaskId(exited.lastEntry().getKey()).build();
   }
 }

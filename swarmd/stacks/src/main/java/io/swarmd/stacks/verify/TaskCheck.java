@@ -9,29 +9,39 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-
-/** Probes one new task repeatedly. */
+/** Probes one task repeatedly, and remembers since when it has worked or failed. */
 final class TaskCheck {
 
   static final CallPolicy POLICY = CallPolicy.withTimeout(Duration.ofSeconds(20));
+  static final Duration STEADY = Duration.ofSeconds(5);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
-  private static final Duration STEADY = Duration.ofSeconds(5);
   private static final int MAX_FAULTS = 3;
 
   private final AsyncCall<Optional<Served>> call;
+  private final Duration steady;
   private final Instant firstSeen;
   private Instant nextProbe;
+  private Instant lastSent;
+  private Optional<Finding> last = Optional.empty();
+  private Optional<String> remark = Optional.empty();
   private Optional<Instant> passingSince = Optional.empty();
-  private String problem = "";
+  private Optional<Instant> faultySince = Optional.empty();
+  private Optional<Instant> wrongSince = Optional.empty();
   private boolean isConfirmed;
   private int faults;
 
-  /** @param isConfirmed whether an earlier leader has seen it work */
-  TaskCheck(AsyncCall<Optional<Served>> call, boolean isConfirmed, Instant now) {
-    this.isConfirmed = isConfirmed;
+  /** @param steady how long it must work to be confirmed */
+  TaskCheck(AsyncCall<Optional<Served>> call, Duration steady, Instant now) {
     this.call = call;
+    this.steady = steady;
     this.firstSeen = now;
     this.nextProbe = now;
+    this.lastSent = now;
+  }
+
+  /** An earlier leader has seen it work. */
+  void confirm() {
+    isConfirmed = true;
   }
 
   /** Starts a probe if one is due, and otherwise returns when it is. */
@@ -42,39 +52,86 @@ final class TaskCheck {
     nextProbe = now.plus(INTERVAL);
     call.start(now, request, (result, at) -> {
       if (result instanceof CallResult.Succeeded(Optional<Served> served)) {
-        faults = served.flatMap(expected::fault).isPresent() ? faults + 1 : 0;
-        record(served.flatMap(expected::unmet), now, at);
+        remark = served.flatMap(expected::remark);
+        record(served.map(expected::judge).orElse(Finding.WORKS), now, at);
       } else {
-        problem = "cannot be checked, as its node does not respond";
+        last = Optional.of(new Finding(Finding.Kind.UNKNOWN, "cannot be checked, as its node does not respond"));
       }
     });
     return Optional.empty();
   }
 
   /** A busy node reports an exit late, so only a probe that was sent after the steady time confirms a task. */
-  private void record(Optional<String> unmet, Instant sent, Instant received) {
-    problem = unmet.orElse("");
-    passingSince = unmet.isPresent() ? Optional.empty() : Optional.of(passingSince.orElse(received));
-    Optional<Instant> due = passingSince.map(since -> since.plus(STEADY));
-    isConfirmed |= due.filter(time -> !sent.isBefore(time)).isPresent();
-    due.filter(time -> time.isAfter(sent) && time.isBefore(nextProbe)).ifPresent(time -> nextProbe = time);
+  private void record(Finding finding, Instant sent, Instant received) {
+    last = Optional.of(finding);
+    lastSent = sent;
+    faults = finding.isFault() ? faults + 1 : 0;
+    faultySince = since(finding.isFault(), faultySince, received);
+    wrongSince = since(finding.kind() == Finding.Kind.WRONG, wrongSince, received);
+    passingSince = since(finding.kind() == Finding.Kind.WORKS, passingSince, received);
+    isConfirmed |= passingSince.isPresent() && (steady.isZero() || hasLasted(passingSince, steady));
+    passingSince.map(since -> since.plus(steady)).filter(time -> time.isAfter(received) && time.isBefore(nextProbe))
+        .ifPresent(time -> nextProbe = time);
+  }
+
+  private static Optional<Instant> since(boolean holds, Optional<Instant> before, Instant now) {
+    return holds ? Optional.of(before.orElse(now)) : Optional.empty();
+  }
+
+  private boolean hasLasted(Optional<Instant> since, Duration time) {
+    return since.filter(start -> !lastSent.isBefore(start.plus(time))).isPresent();
+  }
+
+  /** Its faults so far may have another cause, so they do not count towards a failure. */
+  void excuse() {
+    faults = Math.min(faults, 1);
+    faultySince = Optional.empty();
+    wrongSince = Optional.empty();
   }
 
   boolean works() {
     return isConfirmed && faults == 0;
   }
 
-  /** Whether it has stopped working, or has not begun in time. */
-  boolean hasFailed(Duration timeout, Instant now) {
-    return isConfirmed ? faults >= MAX_FAULTS : !problem.isEmpty() && now.isAfter(firstSeen.plus(timeout));
+  boolean isConfirmed() {
+    return isConfirmed;
   }
 
-  boolean wasConfirmed() {
-    return isConfirmed;
+  /** Whether several probes in a row have found a fault, over at least this time. */
+  boolean hasFailedFor(Duration time) {
+    return faults >= MAX_FAULTS && hasLasted(faultySince, time);
+  }
+
+  /** The same for responses that do not mean "not yet". */
+  boolean hasBeenWrongFor(Duration time) {
+    return faults >= MAX_FAULTS && hasLasted(wrongSince, time);
+  }
+
+  /** Whether it has not begun to work in time. */
+  boolean isLate(Duration timeout, Instant now) {
+    return !isConfirmed && !problem().isEmpty() && now.isAfter(firstSeen.plus(timeout));
+  }
+
+  /** Empty until the first probe has ended. */
+  Optional<Finding> last() {
+    return last;
+  }
+
+  boolean isLast(Finding.Kind kind) {
+    return last.filter(finding -> finding.kind() == kind).isPresent();
+  }
+
+  /** Whether its last probe has passed, and was sent within this time. */
+  boolean hasPassedWithin(Duration time, Instant now) {
+    return isLast(Finding.Kind.WORKS) && now.isBefore(lastSent.plus(time));
   }
 
   /** Empty if the last probe passed. */
   String problem() {
-    return problem;
+    return last.map(Finding::problem).orElse("");
+  }
+
+  Optional<String> remark() {
+    return remark;
   }
 }

@@ -16,8 +16,9 @@ class ErrorBurstTest {
   private final ErrorBurst errors = new ErrorBurst();
 
   private Optional<String> read(long bad, long all, double oldRatio, int second) {
-    return errors.read(List.of(Task.getDefaultInstance()), _ -> Optional.of(new Counts(bad, all)), oldRatio,
+    errors.read(List.of(Task.getDefaultInstance()), _ -> Optional.of(new Counts(bad, all)), true,
         Instant.EPOCH.plusSeconds(second));
+    return errors.find(oldRatio, _ -> false);
   }
 
   @ParameterizedTest

@@ -50,7 +50,7 @@ class BadDeploysTest {
       deploy("slow-start", 4000).orFail();
       awaitServing("slow-start");
       assertRejected(deploy("crashing", 5000), "the configuration is invalid");
-      assertRejected(deploy("errors", 4000), "status 500");
+      assertRejected(deploy("errors", 4000), "status 500", "The response begins: errors", "without traffic", "--accept-changes");
       await().atMost(Swarm.PATIENCE).untilAsserted(() ->
           assertThat(slow.lines()).contains(route + "/slow slow-start", port + "/slow slow-start"));
       awaitServing("slow-start");
@@ -65,13 +65,21 @@ class BadDeploysTest {
 
     deploy("late-errors", 4000).orFail();
     awaitServing("late-errors");
+    try (RoutedSwarm.Client _ = call("broken", "0.1")) {
+      await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(history()).contains("shop.test/broken fails"));
+    }
     try (RoutedSwarm.Client _ = call("error", "0.1")) {
       awaitServing("slow-start");
     }
+    assertThat(history()).contains("responds to shop.test/error with status 500, and the old one does not");
   }
 
-  private static void assertRejected(Output deploy, String reason) {
-    assertThat(deploy.text()).contains(reason);
+  private String history() {
+    return swarm.swarm().swarmctl().run("stack", "history", "--format", "json", "shop").text();
+  }
+
+  private static void assertRejected(Output deploy, String... parts) {
+    assertThat(deploy.text()).contains(parts);
     assertThat(deploy.exitCode()).isNotZero();
   }
 
@@ -85,11 +93,10 @@ class BadDeploysTest {
             ports: ["8080:%d"]
             x-route: shop.test plain
             deploy:
-              labels: {swarmd.deploy.timeout: %s}
               placement: {constraints: [node.hostname==m2]}
         configs:
           versions.py: {file: versions.py}
-        """.formatted(PythonImage.NAME, version, targetPort, targetPort, version.equals("errors") ? "20s" : "3m"));
+        """.formatted(PythonImage.NAME, version, targetPort, targetPort));
     return swarm.swarm().swarmctl().run("stack", "deploy", "--wait", "--resolve-image=never", "-c", file.toString(), "shop");
   }
 

@@ -15,7 +15,8 @@ def serve(version, port):
             if self.path == "/crash":
                 os._exit(1)
             time.sleep(20 if self.path == "/slow" else 0)
-            self.send_response_only(500 if version == "errors" or self.path == "/error" else 200)
+            fails = version == "errors" or self.path == "/broken" or (version == "late-errors" and self.path == "/error")
+            self.send_response_only(500 if fails else 200)
             self.send_header("Content-Length", str(len(version)))
             self.end_headers()
             self.wfile.write(version.encode())

@@ -1,4 +1,4 @@
-package io.swarmd.store.stack;
+package io.swarmd.store.rules;
 
 import com.google.protobuf.TextFormat;
 import io.swarmd.api.Mount;
@@ -32,8 +32,19 @@ public final class OverlapObstacles {
   }
 
   public static Optional<String> ofSpec(ServiceSpec spec, StoreView view) {
-    return when(hasWritableMount(spec) || Sticky.isOn(spec), "it has a writable mount")
-        .or(() -> when(VolumeWriter.isDatabase(spec), "it is a database"))
+    return exceptMounts(spec, view).or(() -> ofMounts(spec));
+  }
+
+  /** Only the user knows whether two versions of a program can share their files. */
+  public static Optional<String> ofMounts(ServiceSpec spec) {
+    return ServiceTraits.writtenMount(spec).map(mount -> "it writes to its mount " + mount.getTarget());
+  }
+
+  /** What no update order overrides. */
+  public static Optional<String> exceptMounts(ServiceSpec spec, StoreView view) {
+    return when(VolumeWriter.isDatabase(spec), "it is a database")
+        .or(() -> when(Sticky.isOn(spec), "it has the label " + Sticky.LABEL))
+        .or(() -> when(writesToClusterVolume(spec), "it writes to a cluster volume"))
         .or(() -> when(!spec.hasReplicated(), "it is a global service"))
         .or(() -> when(NodeLoss.of(spec.getAnnotations()) != NodeLoss.REPLACE, "it has the label " + NodeLoss.LABEL))
         .or(() -> when(usesHostPorts(spec, view), "it uses ports of its node"))
@@ -55,8 +66,8 @@ public final class OverlapObstacles {
             .anyMatch(spec.getAnnotations()::containsLabels);
   }
 
-  public static boolean hasWritableMount(ServiceSpec spec) {
-    return VolumeWriter.mounts(spec).stream().anyMatch(mount -> !mount.getReadonly() && mount.getType() != Mount.Type.TMPFS);
+  private static boolean writesToClusterVolume(ServiceSpec spec) {
+    return VolumeWriter.mounts(spec).stream().anyMatch(mount -> mount.getType() == Mount.Type.CLUSTER && !mount.getReadonly());
   }
 
   private static Optional<String> when(boolean applies, String reason) {

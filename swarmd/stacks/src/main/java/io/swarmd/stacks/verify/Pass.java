@@ -1,0 +1,100 @@
+package io.swarmd.stacks.verify;
+
+import io.swarmd.api.Task;
+import io.swarmd.api.v1.DeployFailure;
+import io.swarmd.api.v1.DeployFailure.Reason;
+import io.swarmd.api.v1.DeployStep;
+import io.swarmd.api.v1.DeployStep.Progress;
+import io.swarmd.api.v1.StackRevision;
+import io.swarmd.model.problem.ProblemRules;
+import io.swarmd.model.rollout.DeployLabels;
+import io.swarmd.model.storage.VolumeWriter;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.task.TaskTime;
+import io.swarmd.stacks.revision.ServiceTasks;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** One look at a deploy. It lists the tasks of each service at most once. */
+public final class Pass {
+
+  /** How long a version may respond with errors. */
+  private static final Duration ERROR_TIMEOUT = Duration.ofSeconds(10);
+  /** A database may listen while it still recovers or loads its data. */
+  private static final Duration DATABASE_ERROR_TIMEOUT = Duration.ofMinutes(1);
+
+  private final StackRevision revision;
+  private final StoreView view;
+  private final Instant now;
+  private final Map<String, Optional<ServiceTasks>> services = new HashMap<>();
+
+  public Pass(StackRevision revision, StoreView view, Instant now) {
+    this.revision = revision;
+    this.view = view;
+    this.now = now;
+  }
+
+  public StackRevision revision() {
+    return revision;
+  }
+
+  public Instant now() {
+    return now;
+  }
+
+  /** Empty if the step's service does not exist. */
+  public Optional<ServiceTasks> tasks(DeployStep step) {
+    return services.computeIfAbsent(step.getServiceId(),
+        id -> view.get(Table.SERVICE, id).map(service -> new ServiceTasks(service, view)));
+  }
+
+  /** The verified steps whose services others may call. */
+  List<DeployStep> servers(Progress progress) {
+    return revision.getStepsList().stream().filter(step -> step.getVerified() && step.getProgress() == progress)
+        .filter(step -> !step.hasBaseline() || step.getBaseline().getPortsCount() > 0).toList();
+  }
+
+  /** The other services whose new versions have traffic, and may make this one fail. Those without a checked page come last. */
+  List<DeployStep> suspects(DeployStep step) {
+    return servers(Progress.DONE).stream().filter(other -> !other.getName().equals(step.getName()))
+        .sorted(Comparator.comparing(other -> !hasCheckedPage(other))).toList();
+  }
+
+  static boolean hasCheckedPage(DeployStep step) {
+    return step.getBaseline().getResponsesList().stream().anyMatch(Expectation::isSuccess);
+  }
+
+  /** How long errors may last that the new versions of these services could cause. */
+  Duration errorTimeout(List<DeployStep> steps) {
+    return steps.stream().flatMap(step -> tasks(step).stream()).map(tasks -> tasks.service().getSpec())
+        .map(spec -> DeployLabels.ownTimeout(spec).orElse(VolumeWriter.isDatabase(spec) ? DATABASE_ERROR_TIMEOUT : ERROR_TIMEOUT))
+        .max(Comparator.naturalOrder()).orElse(ERROR_TIMEOUT);
+  }
+
+  /** Blames the new version of a service. */
+  DeployFailure failure(Reason reason, DeployStep step, String message) {
+    Optional<Task> example = tasks(step).flatMap(tasks ->
+        tasks.current().stream().filter(TaskStates::mayHaveOutput).max(TaskTime.OLDEST_FIRST));
+    return DeployFailure.newBuilder().setReason(reason).setService(step.getName()).setMessage(message)
+        .setTaskId(example.map(Task::getId).orElse("")).build();
+  }
+
+  /** Blames the likeliest of the suspects for what a service in front of them does. */
+  DeployFailure failure(Reason reason, DeployStep front, String problem, List<DeployStep> suspects) {
+    String others = suspects.stream().limit(suspects.size() - 1L).map(DeployStep::getName).collect(Collectors.joining(", "));
+    return failure(reason, suspects.getLast(), "since " + newVersion(suspects.getLast()) + "has traffic, " + front.getName() + " "
+        + problem + (others.isEmpty() ? "" : "; the deploy has also changed " + ProblemRules.line(others)));
+  }
+
+  static String newVersion(DeployStep step) {
+    return "the new version of service " + step.getName() + " ";
+  }
+}

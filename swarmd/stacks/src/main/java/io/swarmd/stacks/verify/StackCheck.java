@@ -1,0 +1,101 @@
+package io.swarmd.stacks.verify;
+
+import io.swarmd.api.v1.DeployFailure;
+import io.swarmd.api.v1.DeployFailure.Reason;
+import io.swarmd.api.v1.DeployStep;
+import io.swarmd.api.v1.DeployStep.Action;
+import io.swarmd.api.v1.DeployStep.Progress;
+import io.swarmd.stacks.revision.Specs;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Judges a deploy. Its timers are in memory, so a new leader starts them again. */
+public final class StackCheck {
+
+  private final CheckContext context;
+  private final Map<String, ServiceCheck> services = new LinkedHashMap<>();
+  private final Interruptions interruptions = new Interruptions();
+  private final EntryCheck entries;
+  private final ErrorCheck errors;
+
+  public StackCheck(CheckContext context) {
+    this.context = context;
+    this.entries = new EntryCheck(context);
+    this.errors = new ErrorCheck(context);
+  }
+
+  /** Call this first in each pass. */
+  public void observe(Pass pass) {
+    if (pass.revision().getStepsList().stream().anyMatch(DeployStep::getVerified)) {
+      interruptions.observe(pass);
+    }
+  }
+
+  private ServiceCheck check(DeployStep step) {
+    return services.computeIfAbsent(step.getName(), _ -> new ServiceCheck(context));
+  }
+
+  /** Judges a service that has not been ready yet. */
+  public Verdict untilReady(Pass pass, DeployStep step) {
+    return check(step).untilReady(pass, step, pass.tasks(step).orElseThrow(), isExcused(pass, step));
+  }
+
+  /** Judges a service whose new version has the traffic. */
+  public Optional<DeployFailure> afterReady(Pass pass, DeployStep step) {
+    return check(step).afterReady(pass, step, pass.tasks(step).orElseThrow(), isExcused(pass, step));
+  }
+
+  /** Whether another service is down, so that the errors of this one prove nothing. */
+  private boolean isExcused(Pass pass, DeployStep step) {
+    return interruptions.hasLostTasks(pass.now()) || (step.getVerified() && pass.revision().getStepsList().stream()
+        .filter(other -> !other.getName().equals(step.getName())).anyMatch(other -> isStarting(pass, other)));
+  }
+
+  private boolean isStarting(Pass pass, DeployStep step) {
+    if (step.getProgress() != Progress.WRITTEN || step.getOverlaps() || step.getAction() == Action.KEEP) {
+      return false;
+    }
+    return pass.tasks(step).filter(tasks -> !tasks.isIdle() && !Specs.isJob(tasks.service().getSpec()))
+        .filter(tasks -> tasks.working().isEmpty() || check(step).responses().isStarting()).isPresent();
+  }
+
+  /** Judges what clients get from the stack as a whole. */
+  public Optional<DeployFailure> ofClients(Pass pass) {
+    return entries.run(pass, interruptions.hasLostTasks(pass.now()))
+        .or(() -> errors.run(pass, interruptions.affectsCounters(pass.now())));
+  }
+
+  /** The service that must respond before the deploy continues. */
+  public Optional<String> awaitedEntry() {
+    return entries.awaited();
+  }
+
+  /** Why the new versions cannot be judged now. */
+  public Optional<String> doubt(Instant now) {
+    if (interruptions.hasLostTasks(now)) {
+      return Optional.of("tasks of the stack were lost with their node");
+    }
+    boolean fails = entries.keepsFailing() || services.values().stream().anyMatch(check -> check.responses().keepsFailing());
+    return fails ? Optional.of("requests fail for an unknown reason") : Optional.empty();
+  }
+
+  /** What is worth knowing, although it fails no deploy. */
+  public List<String> warnings() {
+    List<String> warnings = new ArrayList<>();
+    services.forEach((name, check) -> {
+      if (check.responses().works()) {
+        check.responses().remark().ifPresent(remark -> warnings.add("service " + name + " " + remark));
+      }
+    });
+    warnings.addAll(errors.warnings());
+    return warnings;
+  }
+
+  public DeployFailure failure(Reason reason, Pass pass, DeployStep step, String message) {
+    return check(step).failure(reason, pass, step, message);
+  }
+}
