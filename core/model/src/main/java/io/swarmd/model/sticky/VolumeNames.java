@@ -7,7 +7,6 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.Stack;
-import io.swarmd.model.storage.MountKind;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

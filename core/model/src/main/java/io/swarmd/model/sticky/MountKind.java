@@ -1,9 +1,7 @@
-package io.swarmd.model.storage;
+package io.swarmd.model.sticky;
 
 import io.swarmd.api.Mount;
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.model.sticky.HostPaths;
-import io.swarmd.model.sticky.VolumeNames;
 
 /** What a mount means for a task that is replaced or moved. Pure. */
 public enum MountKind {
