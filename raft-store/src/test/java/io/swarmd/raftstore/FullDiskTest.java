@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -59,7 +60,7 @@ class FullDiskTest {
   }
 
   private static void fill(Path file) throws IOException {
-    try (OutputStream out = Files.newOutputStream(file)) {
+    try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
       byte[] block = new byte[4096];
       while (true) {
         out.write(block);
@@ -100,8 +101,9 @@ class FullDiskTest {
       leader.disconnect();
       fill(disk.resolve("fill"));
       leader.close();
-      // A follower may have won before the disk was full.
+      // A follower may have won before the disk was full. A file replaced meanwhile frees a block, enough for a vote.
       await().atMost(WAIT_TIMEOUT).until(() -> {
+        fill(disk.resolve("fill"));
         followers.stream().filter(node -> node.store.leadsIn != 0).forEach(node -> node.raft.stepDown());
         return followers.stream().anyMatch(node -> node.store.failure != null);
       });
