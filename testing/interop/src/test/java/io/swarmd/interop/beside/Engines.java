@@ -14,13 +14,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /** A Docker Engine on each machine, which runs the tasks of the node there but is in no swarm itself. */
-final class Engines implements MachineSwarm.Executors {
+public final class Engines implements MachineSwarm.Executors {
 
   private final Function<String, List<String>> programs;
   private final Map<String, Engine> byMachine = new ConcurrentHashMap<>();
 
   /** @param programs the Engine's command with its flags, by the name of the machine */
-  Engines(Function<String, List<String>> programs) {
+  public Engines(Function<String, List<String>> programs) {
     this.programs = programs;
   }
 
@@ -46,7 +46,7 @@ final class Engines implements MachineSwarm.Executors {
     machine.run("mount", "-t", "tmpfs", "tmpfs", directory.toString()).orFail();
   }
 
-  Engine of(Swarmd node) {
+  public Engine of(Swarmd node) {
     return byMachine.get(node.machine().name());
   }
 }

@@ -1,0 +1,2 @@
+FROM shop.test/root:12
+CMD ["node"]

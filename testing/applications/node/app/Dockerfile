@@ -1,0 +1,5 @@
+FROM shop.test/node:18
+WORKDIR /app
+COPY server.js .
+EXPOSE 3000
+CMD ["node", "server.js"]
