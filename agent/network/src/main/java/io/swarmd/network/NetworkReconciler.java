@@ -80,6 +80,7 @@ final class NetworkReconciler {
   private Supplier<List<NetworkChange>> localProxyItems = List::of;
   private final PeerMonitor peers;
   private final BusyPorts busyPorts;
+  private final BoundServers boundServers;
   private final CompletableFuture<Void> published = new CompletableFuture<>();
   /** Includes messages that are incomplete: more parts follow. */
   private ClusterNetworks incomplete = ClusterNetworks.NOTHING;
@@ -120,6 +121,7 @@ final class NetworkReconciler {
     this.helpers = helpers;
     this.peers = peers;
     this.busyPorts = busyPorts;
+    this.boundServers = new BoundServers(loop, tasks::get);
     peers.onVerdictChange(this::scheduleWrite);
     this.withdrawals = withdrawals;
     this.adoption = new Adoption(loop, this::scheduleWrite);
@@ -423,6 +425,7 @@ final class NetworkReconciler {
   /** Reports that the network of a task is open. */
   void opened(String taskId) {
     adoption.resolved(taskId);
+    boundServers.watch(taskId);
     scheduleWrite();
   }
 

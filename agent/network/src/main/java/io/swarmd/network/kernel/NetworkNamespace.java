@@ -204,6 +204,9 @@ public interface NetworkNamespace extends AutoCloseable {
   /** Returns the TCP ports on which programs here listen by IPv4 but not by IPv6. */
   Set<Integer> ipv4OnlyPorts();
 
+  /** Returns the addresses at which programs here accept TCP connections or datagrams, by port. */
+  Map<Integer, Set<IpAddress>> listeners(boolean datagrams);
+
   /** Returns whether a program here has an open TCP connection with one of these addresses. */
   boolean isConnected(Set<IpAddress> peers);
 

@@ -32,6 +32,7 @@ public final class FakeNamespace implements NetworkNamespace {
   private volatile boolean activeClients;
   private volatile Map<Integer, IpAddress> inbound = Map.of();
   private volatile List<ClientConnection> clients = List.of();
+  private volatile Map<Integer, Set<IpAddress>> listeners = Map.of();
   private final Predicate<FakeNamespace> endsWhenClosed;
   private final Map<String, FakeLink> links = new HashMap<>();
   private final Set<KernelObject> others = new HashSet<>();
@@ -361,6 +362,15 @@ public final class FakeNamespace implements NetworkNamespace {
   @Override
   public Set<Integer> ipv4OnlyPorts() {
     return Set.of();
+  }
+
+  @Override
+  public Map<Integer, Set<IpAddress>> listeners(boolean datagrams) {
+    return datagrams ? Map.of() : listeners;
+  }
+
+  public void setListeners(Map<Integer, Set<IpAddress>> byPort) {
+    listeners = byPort;
   }
 
   @Override

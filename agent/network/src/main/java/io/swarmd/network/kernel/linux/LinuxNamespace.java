@@ -373,6 +373,13 @@ final class LinuxNamespace implements NetworkNamespace {
   }
 
   @Override
+  public Map<Integer, Set<IpAddress>> listeners(boolean datagrams) {
+    try (NetlinkSocket sockets = inside(() -> new NetlinkSocket(NetlinkSocket.SOCKETS))) {
+      return ProgramSockets.listeners(sockets, datagrams ? Connections.UDP : Connections.TCP);
+    }
+  }
+
+  @Override
   public boolean isConnected(Set<IpAddress> peers) {
     try (NetlinkSocket sockets = inside(() -> new NetlinkSocket(NetlinkSocket.SOCKETS))) {
       return ProgramSockets.isConnected(sockets, peers);

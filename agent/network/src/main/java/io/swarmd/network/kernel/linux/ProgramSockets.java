@@ -74,9 +74,13 @@ final class ProgramSockets {
 
   /** Returns whether a program accepts clients on a port. A source port of an outgoing connection does not count. */
   static boolean isServed(NetlinkSocket socket, int protocol, int port) {
+    return listeners(socket, protocol).containsKey(port);
+  }
+
+  static Map<Integer, Set<IpAddress>> listeners(NetlinkSocket socket, int protocol) {
     int states = protocol == Connections.TCP ? LISTENING : UNCONNECTED;
-    return Stream.of(Family.IPV4, Family.IPV6).flatMap(family -> open(socket, family, protocol, states).stream())
-        .anyMatch(open -> open.ends().ownPort() == port);
+    return Stream.of(Family.IPV4, Family.IPV6).flatMap(family -> open(socket, family, protocol, states).stream()).map(Open::ends)
+        .collect(Collectors.groupingBy(ConnectionTuple::ownPort, Collectors.mapping(ConnectionTuple::own, Collectors.toSet())));
   }
 
   static Set<Integer> ipv4OnlyPorts(NetlinkSocket socket) {
