@@ -171,6 +171,14 @@ class ShapedDeploysTest {
     assertThat(shop.outages.get("web")).isLessThan(30);
   }
 
+  @ParameterizedTest
+  @CsvSource({"/files, true", "/files:false, false", "true, false"})
+  void directoryThatTheFirstDeployHasCreatedIsNoChange(String label, boolean isUnchanged) {
+    given(labelled(mounting(web(1, Program.GOOD), "/srv/files"), "swarmd.create-host-path", label));
+
+    assertThat(shop.submit(shop.request(mounting(web(1, Program.GOOD), "/srv/files"))).getUnchanged()).isEqualTo(isUnchanged);
+  }
+
   @Test
   void taskThatIsStillLoadingGetsMinutes() {
     given(published(1, Program.GOOD));

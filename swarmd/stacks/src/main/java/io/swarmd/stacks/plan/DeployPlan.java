@@ -172,8 +172,9 @@ final class DeployPlan {
   }
 
   private static boolean isChange(Service old, Service next, ServiceSpec wanted) {
-    return Specs.isJob(wanted) || RolloutPolicy.promotes(wanted) || !old.getSpec().equals(next.getSpec())
-        || !old.getScaling().equals(next.getScaling());
+    boolean hasSameSpec =
+        old.getSpec().equals(next.getSpec()) || HostPathLabel.onlyLosesDirectories(old.getSpec(), next.getSpec());
+    return Specs.isJob(wanted) || RolloutPolicy.promotes(wanted) || !hasSameSpec || !old.getScaling().equals(next.getScaling());
   }
 
   private void addAdvice(Service service) {
