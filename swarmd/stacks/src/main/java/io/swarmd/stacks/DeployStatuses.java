@@ -40,7 +40,7 @@ final class DeployStatuses {
 
   private static ObjectStatus.Builder failed(StackView stack, StackRevision revision, String text) {
     ObjectStatus.Builder status = about(stack, StateName.FAILED.with(Level.WARNING, text), revision.getEndedAt())
-        .setNextStep(NextStep.ROLL_BACK_STACK.text(revision.getRestored() ? "keep" : "return to", stack.name()));
+        .setNextStep((revision.getRestored() ? NextStep.CONFIRM_RESTORE : NextStep.ROLL_BACK_STACK).text(stack.name()));
     return status.addAlerts(StatusRules.alert(status, "failed in " + text));
   }
 

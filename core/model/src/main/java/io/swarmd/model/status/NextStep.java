@@ -24,7 +24,8 @@ public enum NextStep {
   DEPLOY_FIX("deploy a version that works"),
   ROLL_BACK("undo the last update: swarmctl service rollback %s"),
   ROLL_BACK_TO("restore the last good version: swarmctl service rollback --to %s %s"),
-  ROLL_BACK_STACK("deploy a version that works, or %s the last good one: swarmctl stack rollback %s"),
+  ROLL_BACK_STACK("deploy a version that works, or return to the last good one: swarmctl stack rollback %s"),
+  CONFIRM_RESTORE("the last good version runs; deploy a fix, or dismiss this warning: swarmctl stack rollback %s"),
 
   // Routes.
   CHECK_SERVICE("check the service: swarmctl service status %s"),

@@ -200,13 +200,23 @@ class ServiceAdviceTest extends AdvisedSwarm {
   }
 
   @Test
-  void failedDeploy(@TempDir Path directory) throws IOException {
+  void restoredDeploy(@TempDir Path directory) throws IOException {
+    deployBadVersion(directory, "");
+    follow(NextStep.CONFIRM_RESTORE, "blog");
+  }
+
+  @Test
+  void failedDeployWithoutVerification(@TempDir Path directory) throws IOException {
+    deployBadVersion(directory, "--verify=false ");
+    follow(NextStep.ROLL_BACK_STACK, "blog");
+  }
+
+  private void deployBadVersion(Path directory, String flags) throws IOException {
     for (String tag : List.of("1", "bad")) {
       Path file =
           Files.writeString(directory.resolve("compose.yaml"), "services: {web: {image: 'registry.example/app:" + tag + "'}}");
-      swarmctl("stack deploy --resolve-image never -c " + file + " blog");
+      swarmctl("stack deploy --resolve-image never " + flags + "-c " + file + " blog");
       advance(60);
     }
-    follow(NextStep.ROLL_BACK_STACK, "keep", "blog");
   }
 }
