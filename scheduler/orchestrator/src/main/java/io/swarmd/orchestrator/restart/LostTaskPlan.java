@@ -14,6 +14,7 @@ import io.swarmd.orchestrator.slot.Slots;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.home.Homes;
+import io.swarmd.store.rules.TaskVerdict;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +31,7 @@ public record LostTaskPlan(List<Task> shutDown, Optional<Task> keep) {
   public static LostTaskPlan of(Service service, Collection<Task> slot, StoreView view) {
     List<Task> lost = slot.stream().filter(TaskStates::lost).toList();
     List<Task> replacements = slot.stream().filter(TaskStates::wanted).toList();
-    if (ServiceMode.of(service).job() || replacements.stream().anyMatch(LostTaskPlan::runs)) {
+    if (ServiceMode.of(service).job() || replacements.stream().anyMatch(task -> TaskVerdict.asReported(task).runs())) {
       return new LostTaskPlan(lost, Optional.empty());
     }
     List<Task> hopeless = lost.stream().filter(task -> !mayBeKept(task, view)).toList();
@@ -42,13 +43,9 @@ public record LostTaskPlan(List<Task> shutDown, Optional<Task> keep) {
         .filter(task -> !underWay || isAsGoodAsReplacement(task, service, view)).max(TaskTime.FIRST_MADE_FIRST));
   }
 
-  private static boolean runs(Task task) {
-    return task.getStatus().getState() == TaskState.RUNNING;
-  }
-
   private static boolean mayBeKept(Task task, StoreView view) {
     Optional<Node> node = view.get(Table.NODE, task.getNodeId());
-    return runs(task) && !Homes.hasLostItsData(task, view)
+    return task.getStatus().getState() == TaskState.RUNNING && !Homes.hasLostItsData(task, view)
         && (!NodeFitness.losesTasks(node) || node.filter(NodeFitness::mayReturn).isPresent());
   }
 

@@ -3,7 +3,6 @@ package io.swarmd.orchestrator.rollout;
 import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
-import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.Rollout;
 import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.drift.SlotVersions;
@@ -21,6 +20,7 @@ import io.swarmd.orchestrator.work.GlobalNodes;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.rules.TaskVerdict;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -65,8 +65,7 @@ record RolloutSlots(Rollout.Trial trial, long all, long wanted, long up, List<Ta
     Service chosen = present.toBuilder().setRollout(present.getRollout().toBuilder().setTrial(trial)).build();
     TaskDrift drift = new TaskDrift(chosen, id -> view.get(Table.NODE, id));
     Predicate<Task> tried = task -> SlotVersions.isNewest(chosen, Slot.of(task), task.getTaskSet());
-    Predicate<Task> runs = task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING
-        && !Slots.lostItsNode(task, view);
+    Predicate<Task> runs = task -> TaskVerdict.asReported(task).serves() && !Slots.lostItsNode(task, view);
     List<Task> up = tasks.stream().filter(tried.and(runs.or(Completion::isFinal)).and(task -> !drift.dirty(task)))
         .toList();
     return new RolloutSlots(trial.build(), all, wanted, Math.min(wanted, up.stream().map(Slot::of).distinct().count()),

@@ -54,10 +54,10 @@ public final class DependentRestarts {
   private static boolean isOlder(Service service, Instant start, StoreView view) {
     TaskDrift drift = new TaskDrift(service, id -> view.get(Table.NODE, id));
     return !service.getWaitsForOthers() && view.find(Index.TASK_BY_SERVICE, service.getId()).stream().anyMatch(task ->
-        isUp(task) && TaskTime.made(task).isBefore(start) && !drift.dirty(task));
+        hasBegun(task) && TaskTime.made(task).isBefore(start) && !drift.dirty(task));
   }
 
-  private static boolean isUp(Task task) {
+  private static boolean hasBegun(Task task) {
     return TaskStates.wanted(task) && TaskStates.observed(task) >= TaskState.STARTING_VALUE && !TaskStates.terminal(task);
   }
 
