@@ -46,6 +46,7 @@ final class TaskContent {
         && one.getWaitsForOthers() == other.getWaitsForOthers()
         && one.getEarlyFailures() == other.getEarlyFailures()
         && one.hasMove() == other.hasMove() && one.getMove().equals(other.getMove())
+        && one.hasGate() == other.hasGate() && one.getGate().equals(other.getGate())
         && one.getTaskSet() == other.getTaskSet()
         && one.hasMonitor() == other.hasMonitor() && one.getMonitor().equals(other.getMonitor())
         && one.getCopyFromNodeId().equals(other.getCopyFromNodeId())

@@ -47,15 +47,16 @@ record AttachedTask(
    *
    * @param node the description of its node
    * @param sets those of its service
+   * @param isHeld whether the readiness gate keeps traffic from it
    */
-  static Optional<AttachedTask> of(Task task, NodeDescription node, TaskSets sets) {
+  static Optional<AttachedTask> of(Task task, NodeDescription node, TaskSets sets, boolean isHeld) {
     if (task.getNodeId().isEmpty() || !TaskStates.onAgent(task)) {
       return Optional.empty();
     }
     boolean runs = task.getStatus().getState() == TaskState.RUNNING && (TaskStates.wanted(task) || TaskStates.lost(task))
         && RunningMessage.of(task.getStatus()).phase() == RunningMessage.Phase.SERVING;
     Standby standby = runs ? sets.standby(task) : Standby.NONE;
-    boolean serving = runs && standby == Standby.NONE;
+    boolean serving = runs && standby == Standby.NONE && !isHeld;
     String startingIn = isStarting(task) && sets.standby(task) == Standby.NONE ? Stack.of(task.getServiceAnnotations()) : "";
     boolean onEngine = NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE;
     Map<Boolean, List<NetworkEndpoint>> endpoints = task.getNetworksList().stream()
@@ -65,7 +66,8 @@ record AttachedTask(
                 : with(standby, sets.isSuperseded(task), endpoint(task, attachment, node, serving)), Collectors.toList())));
     List<IngressPort> ports = ingress(task.getEndpoint().getPortsList(), task.getServiceAnnotations());
     AttachedTask attached = new AttachedTask(task.getNodeId(), task.getServiceId(),
-        starting(startingIn, endpoints.get(false)), endpoints.get(true), ports, serving, RouteProxy.is(task));
+        notServingYet(startingIn, runs && isHeld, endpoints.get(false)), endpoints.get(true), ports, serving,
+        RouteProxy.is(task));
     return Optional.of(attached).filter(some -> !some.networkIds().isEmpty() || !ports.isEmpty());
   }
 
@@ -74,9 +76,9 @@ record AttachedTask(
         || RunningMessage.of(task.getStatus()).phase() == RunningMessage.Phase.RESTARTING);
   }
 
-  private static List<NetworkEndpoint> starting(String stack, List<NetworkEndpoint> endpoints) {
-    return stack.isEmpty() ? endpoints
-        : endpoints.stream().map(endpoint -> endpoint.toBuilder().setStartingInStack(stack).build()).toList();
+  private static List<NetworkEndpoint> notServingYet(String startingIn, boolean isHeld, List<NetworkEndpoint> endpoints) {
+    return startingIn.isEmpty() && !isHeld ? endpoints
+        : endpoints.stream().map(one -> one.toBuilder().setStartingInStack(startingIn).setHeld(isHeld).build()).toList();
   }
 
   /**

@@ -3,7 +3,7 @@ package io.swarmd.dispatcher.network;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworkEndpoint.Standby;
-import io.swarmd.store.move.TaskMoves;
+import io.swarmd.store.rules.ReadinessGate;
 
 /**
  * Decides which tasks of a service get its traffic, and which resolve as {@code next.NAME}. Only blue-green updates make more
@@ -22,7 +22,7 @@ record TaskSets(long serving, long next) {
 
   Standby standby(Task task) {
     if (task.getTaskSet() == serving) {
-      return TaskMoves.isUnverified(task) ? Standby.NEXT : Standby.NONE;
+      return ReadinessGate.isClosedForMove(task) ? Standby.NEXT : Standby.NONE;
     }
     return next != 0 && task.getTaskSet() == next ? Standby.NEXT : Standby.KEPT;
   }

@@ -49,6 +49,7 @@ final class TopicUpdater {
   private final TunnelRelays tunnelRelays = new TunnelRelays();
   private final PublishedServices publishedServices = new PublishedServices(topics, publishedPorts);
   private final ProxyItems proxyItems = new ProxyItems(topics);
+  private final HeldTasks heldTasks = new HeldTasks();
   /** The overlay networks. */
   private final Map<String, Network> networks = new HashMap<>();
 
@@ -78,6 +79,7 @@ final class TopicUpdater {
   void apply(ChangeSet changes) {
     StoreView view = changes.after();
     advance(view);
+    List<Task> affectedByGate = heldTasks.apply(changes.changes(), view);
     for (Change<?> change : changes.changes()) {
       if (change instanceof Change.Deleted<?>) {
         remove(change.table(), change.id(), view);
@@ -85,6 +87,7 @@ final class TopicUpdater {
         update(change.object(), view);
       }
     }
+    affectedByGate.forEach(task -> update(task, view));
     proxyItems.apply(changes.changes(), view);
     publishRest(view);
   }
@@ -105,6 +108,7 @@ final class TopicUpdater {
   /** Replaces the state after changes were missed. Items that are the same are not sent again. */
   void replace(StoreView view) {
     advance(view);
+    heldTasks.replace(view);
     removeMissing(Table.TASK, members.taskIds(), view);
     removeMissing(Table.SERVICE, publishedServices.serviceIds(), view);
     removeMissing(Table.NODE, members.nodeIds(), view);
@@ -124,8 +128,8 @@ final class TopicUpdater {
 
   private void update(Message object, StoreView view) {
     switch (object) {
-      case Task task -> members.task(task.getId(),
-          AttachedTask.of(task, description(task.getNodeId(), view), taskSets.getOrDefault(task.getServiceId(), TaskSets.ONE)));
+      case Task task -> members.task(task.getId(), AttachedTask.of(task, description(task.getNodeId(), view),
+          taskSets.getOrDefault(task.getServiceId(), TaskSets.ONE), heldTasks.isHeld(task)));
       case Service service -> {
         publishedServices.put(service);
         taskSets(service.getId(), TaskSets.of(service), view);

@@ -39,7 +39,7 @@ class ItemsTest {
   }
 
   private static NetworkEndpoint endpoint(Task.Builder task) {
-    return AttachedTask.of(task.build(), HOST, TaskSets.ONE).orElseThrow().endpoints().getFirst();
+    return AttachedTask.of(task.build(), HOST, TaskSets.ONE, false).orElseThrow().endpoints().getFirst();
   }
 
   @Test
@@ -73,7 +73,7 @@ class ItemsTest {
   @ParameterizedTest
   @CsvSource({"PENDING", "COMPLETE", "SHUTDOWN", "FAILED", "ORPHANED"})
   void unassignedOrFinishedTaskIsInNoNetwork(TaskState observed) {
-    assertThat(AttachedTask.of(task(observed).build(), HOST, TaskSets.ONE)).isEmpty();
+    assertThat(AttachedTask.of(task(observed).build(), HOST, TaskSets.ONE, false)).isEmpty();
   }
 
   @Test
@@ -97,7 +97,7 @@ class ItemsTest {
     Task.Builder task = task(TaskState.RUNNING);
     NetworkAttachment.Builder attachment = task.getNetworksBuilder(0);
     attachment.getNetworkBuilder().getDriverStateBuilder().setName("bridge");
-    assertThat(AttachedTask.of(task.build(), HOST, TaskSets.ONE)).isEmpty();
+    assertThat(AttachedTask.of(task.build(), HOST, TaskSets.ONE, false)).isEmpty();
   }
 
   @Test
@@ -203,7 +203,7 @@ class ItemsTest {
   void callersOfPortsAreSentStraightToTasksOfDockerEngines() {
     Task task = NetworkSamples.publishing(
         NetworkSamples.task("t", "e", "web", TaskState.RUNNING, List.of("ingress")), 8080);
-    assertThat(AttachedTask.of(task, engine().getDescription(), TaskSets.ONE).orElseThrow()).satisfies(item -> {
+    assertThat(AttachedTask.of(task, engine().getDescription(), TaskSets.ONE, false).orElseThrow()).satisfies(item -> {
       assertThat(item.own()).isEmpty();
       assertThat(item.endpoints()).singleElement().matches(endpoint -> endpoint.getNamesCount() == 0
           && endpoint.getIngressPorts(0).getPublishedPort() == 8080);
@@ -217,7 +217,7 @@ class ItemsTest {
         NetworkSamples.task("t", "n", "web", TaskState.RUNNING, List.of("ingress")), 8080, 8081).toBuilder();
     task.getServiceAnnotationsBuilder().putLabels("swarmd.host-ip", "127.0.0.1:8080:80");
     AttachedTask attached = AttachedTask
-        .of(task.build(), NetworkSamples.node("n", NodeStatus.State.READY).getDescription(), TaskSets.ONE)
+        .of(task.build(), NetworkSamples.node("n", NodeStatus.State.READY).getDescription(), TaskSets.ONE, false)
         .orElseThrow();
     assertThat(attached.own().getFirst().getIngressPortsList()).extracting(IngressPort::getPublishedPort).containsExactly(8081);
     assertThat(attached.ports().getFirst().getHostAddressesList()).containsExactly("127.0.0.1");

@@ -18,6 +18,7 @@ import io.swarmd.dispatcher.network.TopicUpdater.GossipRelays;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.rules.ReadinessGate;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +51,8 @@ public final class NeededItems {
   private Optional<AttachedTask> attached(Task task) {
     return AttachedTask.of(task, view.get(Table.NODE, task.getNodeId()).map(Node::getDescription)
         .orElse(NodeDescription.getDefaultInstance()),
-        view.get(Table.SERVICE, task.getServiceId()).map(TaskSets::of).orElse(TaskSets.ONE));
+        view.get(Table.SERVICE, task.getServiceId()).map(TaskSets::of).orElse(TaskSets.ONE), task.hasGate()
+            && view.get(Table.SERVICE, task.getServiceId()).filter(it -> ReadinessGate.hasReadyTask(it, view)).isPresent());
   }
 
   public Set<NetworkChange> of(String nodeId) {

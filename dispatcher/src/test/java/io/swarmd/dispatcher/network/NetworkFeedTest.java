@@ -19,6 +19,7 @@ import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.api.v1.Rollout;
+import io.swarmd.api.v1.TaskGate;
 import io.swarmd.dispatcher.RecordingOutlet;
 import io.swarmd.dispatcher.assignment.PaceLimits;
 import io.swarmd.dispatcher.stream.OpenStream;
@@ -180,6 +181,37 @@ class NetworkFeedTest {
 
     store.commit(web(0, 0));
     assertThat(traffic(changes(outlet.take()))).containsExactlyInAnyOrder("a1 serves", "b2 KEPT", "port on a");
+  }
+
+  private static Task gated(String id, String nodeId) {
+    return ofSet(0, id, nodeId).toBuilder().setGate(TaskGate.getDefaultInstance()).build();
+  }
+
+  private List<String> nextTraffic(RecordingOutlet<NetworksMessage> outlet) {
+    environment.runFor(Duration.ofSeconds(1));
+    return traffic(changes(outlet.take()));
+  }
+
+  @Test
+  void taskBehindTheGateGetsTrafficOnlyWhileNoOtherServes() {
+    store.commit(web(0, 0), in("a1", "a", TaskState.SHUTDOWN), ofSet(0, "b1", "b"),
+        task("c1", "c", "web", TaskState.SHUTDOWN, List.of("other")), gated("a2", "a"));
+    RecordingOutlet<NetworksMessage> outlet = watch("a", 0);
+    assertThat(nextTraffic(outlet)).containsExactlyInAnyOrder("b1 serves", "a2 NONE", "port on b");
+
+    store.commit(node("b", NodeStatus.State.DOWN));
+    assertThat(nextTraffic(outlet)).containsExactlyInAnyOrder("a2 serves", "port on a");
+    store.commit(node("b", NodeStatus.State.READY));
+    assertThat(nextTraffic(outlet)).containsExactly("a2 NONE");
+
+    store.commit(in("b1", "b", TaskState.FAILED));
+    assertThat(traffic(changes(outlet.take()))).as("without a delay").containsExactlyInAnyOrder("a2 serves", "port on a");
+    store.commit(gated("b2", "b"));
+    assertThat(nextTraffic(outlet)).containsExactlyInAnyOrder("b2 serves", "port on b");
+    store.commit(ofSet(0, "b2", "b"));
+    assertThat(nextTraffic(outlet)).containsExactly("a2 NONE");
+    store.commit(ofSet(0, "a2", "a"));
+    assertThat(nextTraffic(outlet)).containsExactlyInAnyOrder("a2 serves", "port on a");
   }
 
   @Test

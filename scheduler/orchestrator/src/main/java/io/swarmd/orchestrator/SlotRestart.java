@@ -64,7 +64,7 @@ final class SlotRestart {
   /** While the service waits for others, the version that ran before goes on. */
   private TaskTemplate template(Service service, RestartPlan plan, StoreView view, Instant now) {
     Task last = plan.shutDown().stream().max(TaskTime.FIRST_MADE_FIRST).orElseThrow();
-    return service.getWaitsForOthers() ? TaskTemplate.again(last, now)
+    return service.getWaitsForOthers() ? maker.again(service, last, view, now)
         : maker.template(SlotVersions.of(service, last), view, now);
   }
 

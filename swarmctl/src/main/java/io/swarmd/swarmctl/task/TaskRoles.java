@@ -3,6 +3,7 @@ package io.swarmd.swarmctl.task;
 import io.swarmd.api.ListServicesRequest;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.rollout.TaskRole;
 import io.swarmd.model.task.TaskStates;
@@ -11,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Marks canaries, and the sets of blue-green updates that get no traffic, in lists of tasks. */
+/** Marks canaries, the sets of blue-green updates that get no traffic, and tasks that are not ready, in lists of tasks. */
 record TaskRoles(Map<String, Service> services) {
 
   /** Queries only services that have such updates. */
@@ -26,6 +27,9 @@ record TaskRoles(Map<String, Service> services) {
 
   /** Such as " (canary)"; empty for most tasks. */
   String mark(Task task) {
+    if (task.hasGate() && TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING) {
+      return " (not ready)";
+    }
     Service service = services.get(task.getServiceId());
     return service == null || !TaskStates.wanted(task) ? "" : switch (TaskRole.of(service, task)) {
       case CANARY -> " (canary)";

@@ -2,13 +2,10 @@ package io.swarmd.routes;
 
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
-import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.RouteCheck;
 import io.swarmd.api.v1.RouteStatus;
-import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.record.UnreadableRecordException;
-import io.swarmd.model.rollout.TaskRole;
 import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.route.RouteChecks;
@@ -23,6 +20,7 @@ import io.swarmd.store.route.ProxyReports;
 import io.swarmd.store.route.RouteHost;
 import io.swarmd.store.route.RouteTable;
 import io.swarmd.store.route.RouteTargets;
+import io.swarmd.store.rules.ReadinessGate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -168,10 +166,7 @@ public final class RouteHealth {
   }
 
   private List<Task> servingTasks(Service service) {
-    return view.find(Index.TASK_BY_SERVICE, service.getId()).stream()
-        .filter(task -> task.getStatus().getState() == TaskState.RUNNING && TaskStates.wanted(task)
-            && TaskRole.of(service, task).getsTraffic())
-        .filter(task -> view.get(Table.NODE, task.getNodeId()).filter(node -> !NodeFitness.down(node)).isPresent()).toList();
+    return ReadinessGate.withTraffic(view.find(Index.TASK_BY_SERVICE, service.getId()), service, view);
   }
 
   /** Whether a deploy has just created a task. Restarts after failures do not count. */

@@ -44,6 +44,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -95,6 +96,8 @@ final class DeployedStack {
   final Set<String> requested = new TreeSet<>();
   /** Whether a service outside the swarm is down, which all working programs need. */
   boolean isProviderDown;
+  /** Selects tasks of working programs that respond with errors all the same. */
+  Predicate<Task> failsAlone = _ -> false;
   private final Map<String, Instant> startTimes = new HashMap<>();
   private Set<String> runningJobs = Set.of();
   private int submissions;
@@ -145,7 +148,7 @@ final class DeployedStack {
       case WRONG_HOST -> 400;
       case LOADING -> isYoung(task) ? 503 : 200;
       case BROKEN_CART -> path.equals("/cart") ? 500 : 200;
-      default -> isProviderDown ? 500 : 200;
+      default -> isProviderDown || failsAlone.test(task) ? 500 : 200;
     };
   }
 

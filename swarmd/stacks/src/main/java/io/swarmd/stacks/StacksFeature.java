@@ -12,8 +12,9 @@ import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.stacks.apply.DeployLoop;
 import io.swarmd.stacks.plan.Planner;
 import io.swarmd.stacks.revision.StackView;
+import io.swarmd.stacks.verify.BaselineRecorder;
 import io.swarmd.stacks.verify.Baselines;
-import io.swarmd.stacks.verify.MoveVerifier;
+import io.swarmd.stacks.verify.ReadinessLoop;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.group.ManagerGroup;
@@ -37,8 +38,9 @@ public record StacksFeature(Store store, DeployActivity activity, ImageLookup im
 
   @Override
   public List<LeaderLoop> loops(Environment environment, ManagerGroup managers) {
-    Baselines baselines = new Baselines(probes, counts, environment.newLoop("move-baselines"));
-    return List.of(new LeaderLoop(MoveVerifier.NAME, environment, () -> new MoveVerifier(baselines)),
+    Baselines baselines = new Baselines(probes, counts, environment.newLoop("baselines"));
+    return List.of(new LeaderLoop(ReadinessLoop.NAME, environment, () -> new ReadinessLoop(baselines)),
+        new LeaderLoop(BaselineRecorder.NAME, environment, () -> new BaselineRecorder(baselines)),
         new LeaderLoop(DeployLoop.NAME, environment, () -> new DeployLoop(environment, store, probes, counts, authors)));
   }
 

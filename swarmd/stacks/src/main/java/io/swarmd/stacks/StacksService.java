@@ -93,7 +93,7 @@ public final class StacksService extends StacksGrpc.StacksImplBase {
       if (!isOwner && !rights.seesAll()) {
         throw Refusal.notFound("stack", stack.name());
       }
-      StackHistory.Builder history = existing(stack).history().toBuilder();
+      StackHistory.Builder history = existing(stack).history().toBuilder().clearBaselines();
       for (StackRevision.Builder revision : history.getRevisionsBuilderList()) {
         revision.clearFiles().clearImages().clearRequestId();
         if (!isOwner) {

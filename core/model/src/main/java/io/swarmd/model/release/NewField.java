@@ -143,7 +143,8 @@ public record NewField(FieldDescriptor field, Release since, MixedVersionAction 
       write(ServiceVersion.getDescriptor(), "crashing", Release.SIXTH),
       write(ServiceVersion.getDescriptor(), "last_good", Release.SIXTH),
       drop(Task.getDescriptor(), "monitor", Release.SIXTH, "a monitor period that the node confirms"),
-      write(Rollout.getDescriptor(), "of_deploy", Release.SIXTH));
+      write(Rollout.getDescriptor(), "of_deploy", Release.SIXTH),
+      drop(Task.getDescriptor(), "gate", Release.SEVENTH, "a readiness gate"));
 
   private static final Map<Descriptor, List<NewField>> GATED =
       ALL.stream().filter(added -> added.action != MixedVersionAction.WRITE)

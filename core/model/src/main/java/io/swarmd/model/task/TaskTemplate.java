@@ -8,6 +8,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
+import io.swarmd.api.v1.TaskGate;
 import io.swarmd.model.log.PastTasks;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.time.WireTime;
@@ -89,6 +90,11 @@ public final class TaskTemplate {
   /** The same for tasks whose nodes confirm that they have run for this long. */
   public TaskTemplate monitored(Duration period) {
     return period.isPositive() ? new TaskTemplate(common.toBuilder().setMonitor(WireTime.span(period)).build()) : this;
+  }
+
+  /** The same for tasks that must show that they are ready for traffic. */
+  public TaskTemplate gated() {
+    return new TaskTemplate(common.toBuilder().setGate(TaskGate.getDefaultInstance()).build());
   }
 
   private static TaskStatus created(Instant now) {

@@ -8,6 +8,7 @@ import io.swarmd.store.Outcome;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -34,10 +35,13 @@ import org.slf4j.LoggerFactory;
  */
 public abstract class Reconciler<K> implements ControlLoop {
 
+  private static final Duration BATCH_DELAY = Duration.ofMillis(50);
+
   private final Logger log = LoggerFactory.getLogger(getClass());
   private final ObjectFailures failures = new ObjectFailures();
   private final AsyncCalls calls = new AsyncCalls();
   private WorkQueue<K> work = new WorkQueue<>();
+  private Instant deliveryTime = Instant.EPOCH;
 
   /** Calls {@link #enqueue} or {@link #enqueueAt} for each key that the change touches. */
   protected abstract void changed(Change<?> change, StoreView after, Instant now);
@@ -63,6 +67,11 @@ public abstract class Reconciler<K> implements ControlLoop {
     return calls.create(policy, () -> enqueue(key));
   }
 
+  /** The same for a key with many calls, whose results are then handled together. */
+  protected final <T> AsyncCall<T> newBatchedCall(K key, CallPolicy policy) {
+    return calls.create(policy, () -> enqueueBatched(key, deliveryTime));
+  }
+
   @Override
   public final void wakeBy(Runnable waker) {
     calls.wakeBy(waker);
@@ -74,6 +83,11 @@ public abstract class Reconciler<K> implements ControlLoop {
   /** Queues the key for this pass. */
   protected final void enqueue(K key) {
     work.enqueue(key);
+  }
+
+  /** Queues the key after a moment, so that one pass handles a burst of changes. */
+  protected final void enqueueBatched(K key, Instant now) {
+    enqueueAt(key, now.plus(BATCH_DELAY));
   }
 
   /** Schedules the key for that time. */
@@ -102,6 +116,7 @@ public abstract class Reconciler<K> implements ControlLoop {
 
   @Override
   public final List<Unit> onTimer(StoreView snapshot, Instant now) {
+    deliveryTime = now;
     calls.deliver(now);
     return drainQueue(snapshot, now);
   }

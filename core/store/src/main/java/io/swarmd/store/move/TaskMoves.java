@@ -20,7 +20,6 @@ import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.rollout.TaskRole;
 import io.swarmd.model.service.NodeLoss;
 import io.swarmd.model.service.ServiceMode;
-import io.swarmd.model.service.Stack;
 import io.swarmd.model.sticky.PlacementGroup;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
@@ -34,7 +33,6 @@ import io.swarmd.store.route.LastProxy;
 import io.swarmd.store.rules.OverlapObstacles;
 import io.swarmd.store.rules.ServiceTraits;
 import io.swarmd.store.rules.TaskVerdict;
-import io.swarmd.store.stack.StoredStacks;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Predicate;
@@ -89,19 +87,11 @@ public final class TaskMoves {
       return Step.VERIFYING;
     }
     ServiceTraits traits = new ServiceTraits(service, view);
-    boolean isVerified = traits.ownUpdateRules().isEmpty()
-        && StoredStacks.history(view, Stack.of(spec.getAnnotations())).filter(stack -> stack.getVerify().getValue()).isPresent();
-    if (!isVerified || traits.chosenOrder().isPresent()
+    if (!traits.isVerified() || traits.chosenOrder().isPresent()
         || OverlapObstacles.ofSpec(spec, view).or(() -> OverlapObstacles.ofNode(source)).isPresent()) {
       return Step.STOP_FIRST;
     }
     return traits.declaredPorts().isEmpty() ? Step.UNDECIDED : Step.VERIFYING;
-  }
-
-  /** Whether the task is a replacement that must get no traffic. */
-  public static boolean isUnverified(Task task) {
-    Step step = task.getMove().getStep();
-    return step == Step.UNDECIDED || step == Step.VERIFYING || step == Step.FAILED;
   }
 
   /** Whether no node takes the task. After a change of the leader, that is known only once the nodes have connected. */

@@ -10,6 +10,7 @@ import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.route.Route;
+import io.swarmd.model.service.Stack;
 import io.swarmd.model.sticky.MountKind;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeNames;
@@ -18,6 +19,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.home.Homes;
 import io.swarmd.store.route.RouteTable;
+import io.swarmd.store.stack.StoredStacks;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -59,6 +61,13 @@ public record ServiceTraits(Service service, StoreView view) {
       return Optional.of("it has its own canary or blue-green settings");
     }
     return spec().hasUpdate() && !DeployLabels.optsIn(spec()) ? Optional.of("it has its own update_config") : Optional.empty();
+  }
+
+  /** Whether its stack is verified, and it has no rules of its own. */
+  public boolean isVerified() {
+    String stack = Stack.of(spec().getAnnotations());
+    return !stack.isEmpty() && ownUpdateRules().isEmpty()
+        && StoredStacks.history(view, stack).filter(history -> history.getVerify().getValue()).isPresent();
   }
 
   /** Empty if the service leaves the order to the deploy. */

@@ -28,6 +28,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.ordered.Multimaps;
+import io.swarmd.store.rules.ReadinessGate;
 import io.swarmd.store.rules.TaskVerdict;
 import java.time.Duration;
 import java.time.Instant;
@@ -133,8 +134,11 @@ final class SlotMover {
   }
 
   private static boolean isInProgress(Collection<Task> slot) {
-    return MovingSlot.recorded(slot).isPresent() || slot.stream()
-        .anyMatch(task -> task.hasMove() && TaskStates.onAgent(task) && TaskVerdict.asReported(task) == TaskVerdict.STARTING);
+    return MovingSlot.recorded(slot).isPresent() || slot.stream().anyMatch(task -> task.hasMove() && isStarting(task));
+  }
+
+  private static boolean isStarting(Task task) {
+    return (TaskStates.onAgent(task) && TaskVerdict.asReported(task) == TaskVerdict.STARTING) || ReadinessGate.isPending(task);
   }
 
   void advance(Instant now) {
@@ -163,7 +167,7 @@ final class SlotMover {
   }
 
   private Task.Builder replacement(Service service, Task old, boolean startsFirst, StoreView view, Instant now) {
-    TaskTemplate template = service.getWaitsForOthers() || drift(service, view).dirty(old) ? TaskTemplate.again(old, now)
+    TaskTemplate template = service.getWaitsForOthers() || drift(service, view).dirty(old) ? maker.again(service, old, view, now)
         : maker.template(SlotVersions.of(service, old), view, now);
     return maker.make(template, Slot.of(old), startsFirst ? TaskState.RUNNING : TaskState.READY).toBuilder();
   }

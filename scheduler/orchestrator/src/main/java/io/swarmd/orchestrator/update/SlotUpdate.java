@@ -20,7 +20,7 @@ import io.swarmd.orchestrator.work.Writes;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
-import io.swarmd.store.move.TaskMoves;
+import io.swarmd.store.rules.ReadinessGate;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.time.Instant;
@@ -120,7 +120,8 @@ public final class SlotUpdate {
   /** A new leader or a retry finds a start-first update half done. The old task must go on until the new one runs. */
   private static boolean isStartingFirst(RollingUpdate update, Slot slot, UpdateStep.Keep keep, StoreView view) {
     Task next = keep.kept();
-    boolean isStarting = UpdateStep.released(next) && TaskStates.observed(next) < TaskState.RUNNING_VALUE;
+    boolean isStarting =
+        UpdateStep.released(next) && (TaskStates.observed(next) < TaskState.RUNNING_VALUE || ReadinessGate.isPending(next));
     // An update that tolerates the failure would never end if it waited for each restart.
     boolean isRestarting = TaskStates.observed(next) != TaskState.RUNNING_VALUE && !update.hasFailedIn(slot)
         && !Completion.isFinal(next);
@@ -221,7 +222,7 @@ public final class SlotUpdate {
    */
   private static List<Task> superfluous(List<Task> old) {
     Optional<Task> stays = old.stream().filter(task -> !TaskStates.terminal(task) && !task.getWaitsForOthers())
-        .max(Comparator.comparing(TaskStates::observed).thenComparing(task -> !TaskMoves.isUnverified(task)));
+        .max(Comparator.comparing(TaskStates::observed).thenComparing(task -> !ReadinessGate.isClosed(task)));
     return old.stream().filter(task -> stays.filter(task::equals).isEmpty()).toList();
   }
 

@@ -24,6 +24,7 @@ import io.swarmd.orchestrator.work.Writes;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.rules.ReadinessGate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -176,7 +177,7 @@ public final class UpdateSupervisor {
       if (TaskStates.observed(task) == TaskState.RUNNING_VALUE) {
         update.tally().startedEarlier(task.getId(), TaskTime.of(task).orElse(now), now);
       }
-      if (TaskStates.observed(task) == TaskState.RUNNING_VALUE || spare && refused(task)) {
+      if (TaskStates.observed(task) == TaskState.RUNNING_VALUE && !ReadinessGate.isPending(task) || spare && refused(task)) {
         update.done(Slot.of(task));
       }
       watchStall(update, Slot.of(task), task, now);
@@ -337,7 +338,8 @@ public final class UpdateSupervisor {
     if (up) {
       update.tally().started(task.getId(), now);
     }
-    if (awaiting(update, slot, task.getId()).filter(stage -> up || stage.spare() && refused(task)).isPresent()) {
+    boolean isReady = up && !ReadinessGate.isPending(task);
+    if (awaiting(update, slot, task.getId()).filter(stage -> isReady || stage.spare() && refused(task)).isPresent()) {
       cameUp(update, slot, task, now);
     }
     watchStall(update, slot, task, now);

@@ -5,6 +5,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.loop.Environment;
+import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.id.ObjectId;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.schedule.Schedule;
@@ -15,6 +16,7 @@ import io.swarmd.model.update.Survival;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
+import io.swarmd.store.rules.ReadinessGate;
 import io.swarmd.store.stack.StoredStacks;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,7 +37,16 @@ public final class TaskMaker {
   /** The fields that all tasks of the service share. Create it once for many tasks. */
   public TaskTemplate template(Service service, StoreView view, Instant now) {
     TaskTemplate template = TaskTemplate.of(service, clusterLogDriver(view), now).monitored(monitor(service, view, now));
-    return Teams.of(service, view).map(team -> template.ofTeam(team.getName())).orElse(template);
+    return gated(Teams.of(service, view).map(team -> template.ofTeam(team.getName())).orElse(template), service, view);
+  }
+
+  /** For another task that does the same as this one, whatever its service asks for now. */
+  public TaskTemplate again(Service service, Task old, StoreView view, Instant now) {
+    return gated(TaskTemplate.again(old, now), SlotVersions.of(service, old), view);
+  }
+
+  private static TaskTemplate gated(TaskTemplate template, Service version, StoreView view) {
+    return ReadinessGate.appliesToNewTasks(version, view) ? template.gated() : template;
   }
 
   /** A confirmation costs a write, so it is zero unless a trial, a deploy or the creator of the service may wait for one. */

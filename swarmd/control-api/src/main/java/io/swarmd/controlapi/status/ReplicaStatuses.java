@@ -23,6 +23,7 @@ import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.model.time.Durations;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.store.rules.ReadinessGate;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -42,7 +43,7 @@ record ReplicaStatuses(ServiceSpec service, NodeFacts nodes, StatusClock clock) 
     String error = reason.text();
     if (Replica.serves(task, nodes)) {
       return replica.failsRepeatedly() && !clock.hasReached(replica.recoveredAt()) ? Optional.of(failing(replica))
-          : Optional.empty();
+          : notReady(task);
     }
     if (nodes.down().contains(task.getNodeId()) && !TaskStates.terminal(task)) {
       return Optional.of(causedBy(task.getNodeId(),
@@ -61,6 +62,18 @@ record ReplicaStatuses(ServiceSpec service, NodeFacts nodes, StatusClock clock) 
           .setSince(task.getMeta().getCreatedAt()).setNextStep(inspect(task)));
     }
     return Optional.of(replica.failures().isEmpty() || isBlocked(replica) ? starting(task) : failing(replica));
+  }
+
+  private Optional<ObjectStatus.Builder> notReady(Task task) {
+    if (!task.hasGate()) {
+      return Optional.empty();
+    }
+    String subject = "a task on " + nodes.name(task.getNodeId());
+    ObjectStatus.Builder status = ReadinessGate.isPending(task)
+        ? StateName.STARTING.with(Level.PROGRESS, subject + " is not ready for traffic yet")
+        : StateName.DEGRADED.with(Level.WARNING, subject + " gets no traffic, as it " + task.getGate().getProblem())
+            .setNextStep(NextStep.READ_LOGS.text(service.getAnnotations().getName()));
+    return Optional.of(status.setTaskId(task.getId()).setSince(task.getMeta().getCreatedAt()));
   }
 
   /** What holds up the current task says more than the end of the last one, unless that is part of a crash loop. */

@@ -15,7 +15,7 @@ import io.swarmd.store.ChangeSet;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import io.swarmd.store.move.TaskMoves;
+import io.swarmd.store.rules.ReadinessGate;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -89,7 +89,7 @@ final class MoveRules {
     }
     boolean isOutdated = new TaskDrift(service, id -> after.get(Table.NODE, id)).dirty(old);
     wanted(old, after).stream().filter(task -> !isOutdated && task.getMove().getOldTaskId().equals(old.getId()))
-        .filter(task -> TaskMoves.isUnverified(task) || TaskStates.observed(task) < TaskState.READY_VALUE)
+        .filter(task -> ReadinessGate.isClosedForMove(task) || TaskStates.observed(task) < TaskState.READY_VALUE)
         .forEach(task -> violations.add("stopped before its replacement worked: " + TaskRules.describe(old)));
     boolean startsFirst = UpdateRule.of(service).order() == UpdateOrder.START_FIRST;
     if (!startsFirst && isOutdated) {

@@ -45,9 +45,6 @@ import java.util.function.Function;
 public final class DeployLoop extends Reconciler<String> {
 
   public static final String NAME = "stack-deploys";
-  private static final Duration BATCH_DELAY = Duration.ofMillis(50);
-  /** Before a stack's name, the key of its probes. Their results are batched, as there is one per task and second. */
-  private static final String PROBES = "probes of ";
   private static final Duration TICK = Duration.ofSeconds(1);
   private static final CallPolicy WRITES = CallPolicy.NO_TIMEOUT.retryAfter(Duration.ofMillis(100), TICK);
 
@@ -109,7 +106,7 @@ public final class DeployLoop extends Reconciler<String> {
       return;
     }
     if (change.object() instanceof Task task && !TaskStates.terminal(task)) {
-      enqueueAt(stackOf(change), now.plus(BATCH_DELAY));
+      enqueueBatched(stackOf(change), now);
     } else {
       enqueue(stackOf(change));
     }
@@ -117,10 +114,6 @@ public final class DeployLoop extends Reconciler<String> {
 
   @Override
   protected void reconcile(String name, StoreView view, Instant now) {
-    if (name.startsWith(PROBES)) {
-      enqueueAt(name.substring(PROBES.length()), now.plus(BATCH_DELAY));
-      return;
-    }
     Optional<StackRevision> active = StoredStacks.history(view, name).flatMap(StackRecord::active);
     if (active.isEmpty()) {
       runs.remove(name);
@@ -138,7 +131,7 @@ public final class DeployLoop extends Reconciler<String> {
     boolean isRestoring = revision.getState() == State.RESTORING;
     return known.filter(run -> run.revision() == revision.getNumber() && run.isRestoring() == isRestoring).orElseGet(() -> {
       CheckContext context =
-          new CheckContext(probes, counts, policy -> newCall(PROBES + stack, policy), at -> enqueueAt(stack, at));
+          new CheckContext(probes, counts, policy -> newBatchedCall(stack, policy), at -> enqueueAt(stack, at));
       return new Run(revision.getNumber(), isRestoring,
           isRestoring ? new Restoring(environment) : new Applying(environment, context), newCall(stack, WRITES));
     });

@@ -23,7 +23,7 @@ import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import io.swarmd.store.move.TaskMoves;
+import io.swarmd.store.rules.ReadinessGate;
 import io.swarmd.store.rules.ServiceTraits;
 import io.swarmd.store.rules.TaskVerdict;
 import java.time.Duration;
@@ -41,6 +41,7 @@ public final class ServiceTasks {
   private final StoreView view;
   private final Supplier<Collection<Task>> all;
   private final Supplier<List<Task>> current = Suppliers.memoize(this::findCurrent);
+  private final Supplier<List<Task>> ready = Suppliers.memoize(this::findReady);
 
   public ServiceTasks(Service service, StoreView view) {
     this.service = service;
@@ -83,8 +84,16 @@ public final class ServiceTasks {
 
   /** Those that run and get traffic, of any version. */
   public List<Task> serving() {
-    return all().stream().filter(task -> works(task) && TaskRole.of(service, task).getsTraffic())
-        .filter(task -> !TaskMoves.isUnverified(task)).toList();
+    return ReadinessGate.withTraffic(all(), service, view);
+  }
+
+  /** Those that have the traffic, and are not behind the readiness gate. */
+  public List<Task> ready() {
+    return ready.get();
+  }
+
+  private List<Task> findReady() {
+    return all().stream().filter(task -> ReadinessGate.isReady(task, service, view)).toList();
   }
 
   /** Those of the current spec that clients could use, with or without traffic. */

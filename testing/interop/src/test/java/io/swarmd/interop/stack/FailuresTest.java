@@ -67,6 +67,24 @@ class FailuresTest {
     return tasks;
   }
 
+  /** The same as a stack, without a health check. Its tasks listen after 3 s. */
+  private void deploySlowLineService(int replicas, String constraint) throws IOException {
+    Path program = Files.writeString(machines.directory().resolve("talk.py"), "import time\ntime.sleep(3)\n" + LineClient.SERVER);
+    Path file = Files.writeString(machines.directory().resolve("line.yaml"), """
+        services:
+          talk:
+            image: host
+            command: [/usr/bin/python3, %s]
+            hostname: "{{.Task.Slot}}"
+            ports: ["%d:80"]
+            deploy: {replicas: %d, placement: {constraints: [%s]}}
+        """.formatted(program, LineClient.PORT, replicas, constraint));
+    machines.swarm().swarmctl().shows("stack", "deploy", "--wait", "-c", file.toString(), "line");
+    machines.nodes().forEach(node -> await("it answers").atMost(Swarm.PATIENCE).until(() -> responds(node)));
+    await("all are ready").atMost(Swarm.PATIENCE)
+        .until(() -> machines.swarm().running("line_talk").stream().noneMatch(Task::hasGate));
+  }
+
   private boolean responds(Swarmd entry) {
     return call(entry).succeeded();
   }
@@ -131,9 +149,7 @@ class FailuresTest {
   @Test
   @Tag("data-plane-14")
   void deadMachineLosesOnlyItsConnectionsAndIsAvoided() throws IOException {
-    // Without a health check, the replacement of a lost task refuses connections until it listens.
-    startLineService(2, "--constraint", "node.hostname==m3", "--health-cmd", "bash -c ': <> /dev/tcp/127.0.0.1/80'",
-        "--health-interval", "1s", "--health-start-period", "2m");
+    deploySlowLineService(2, "node.hostname==m3");
     try (LineClient talk = new LineClient(machines.client(), machines.directory(), List.of(address(1), address(2)))) {
       awaitMore(talk, address(1));
       awaitMore(talk, address(2));
@@ -145,14 +161,20 @@ class FailuresTest {
     }
     machines.restorePower(node(2));
     machines.awaitReady();
-    node(1).docker("service", "update", "--detach", "--constraint-rm", "node.hostname==m3", "--replicas", "6", "talk").orFail();
-    machines.swarm().awaitRunning("talk", 6);
-    assertThat(machines.swarm().running("talk")).extracting(Task::getNodeId).contains(id(3), id(1));
+    deploySlowLineService(6, "node.platform.os==linux");
+    List<Task> tasks = machines.swarm().awaitRunning("line_talk", 6);
+    assertThat(tasks).extracting(Task::getNodeId).contains(id(3), id(1));
+    String lost = id(3);
 
     Path alerts = receiveAlerts();
     MachineSwarm.cutPower(node(3));
     try {
       awaitDown(node(3));
+      await("the replacements are ready").atMost(Swarm.PATIENCE).until(() -> {
+        call(node(1)).orFail();
+        return machines.swarm().running("line_talk").stream().filter(task -> !task.getNodeId().equals(lost) && !task.hasGate())
+            .count() == 6;
+      });
       for (int call = 0; call < 30; call++) {
         call(node(1)).orFail();
       }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** All names in the cluster's networks. The names of a network are indexed at the first query for it. */
 public final class Directory {
@@ -64,9 +65,16 @@ public final class Directory {
    * name, and a target without addresses when the name has no running tasks.
    */
   Optional<NameTarget> find(String name, List<VisibleNetwork> networks, Optional<Requester> requester) {
-    List<NameTarget> all = networks.stream().flatMap(network -> requester.flatMap(task -> ownAddresses(task, name, network.id()))
-        .or(() -> find(new NameKey(network.id(), name, requester.map(Requester::stack).orElse("")))).stream()).toList();
+    List<NameTarget> all = networks.stream().flatMap(network -> findIn(network.id(), name, requester).stream()).toList();
     return all.stream().filter(found -> !found.addresses().isEmpty()).findFirst().or(() -> all.stream().findFirst());
+  }
+
+  private Optional<NameTarget> findIn(String networkId, String name, Optional<Requester> requester) {
+    Optional<NameTarget> target = requester.flatMap(task -> ownAddresses(task, name, networkId))
+        .or(() -> find(new NameKey(networkId, name, requester.map(Requester::stack).orElse(""))));
+    List<IpAddress> held = requester.map(task -> in(networkId).heldPeers(name, task)).orElse(List.of());
+    return held.isEmpty() ? target
+        : target.map(others -> new NameTarget(Stream.concat(others.addresses().stream(), held.stream()).toList(), false));
   }
 
   private Optional<NameTarget> ownAddresses(Requester task, String name, String networkId) {

@@ -33,6 +33,7 @@ final class NetworkNames {
   private final Map<String, List<NetworkEndpoint>> tasks = new HashMap<>();
   private final Map<String, List<NetworkEndpoint>> nextTasks = new HashMap<>();
   private final Map<String, List<NetworkEndpoint>> startingTasks = new HashMap<>();
+  private final Map<String, List<NetworkEndpoint>> heldTasks = new HashMap<>();
   private final Map<String, NetworkEndpoint> endpointsByAddress = new HashMap<>();
   private final Map<String, NetworkService> servicesByAddress = new HashMap<>();
 
@@ -55,6 +56,9 @@ final class NetworkNames {
     }
     if (!endpoint.getStartingInStack().isEmpty()) {
       startingTasks.computeIfAbsent(endpoint.getServiceId(), none -> new ArrayList<>()).add(endpoint);
+    }
+    if (endpoint.getHeld()) {
+      heldTasks.computeIfAbsent(endpoint.getServiceId(), none -> new ArrayList<>()).add(endpoint);
     }
     if (endpoint.getStandby() == NetworkEndpoint.Standby.NEXT) {
       nextTasks.computeIfAbsent(endpoint.getServiceId(), none -> new ArrayList<>()).add(endpoint);
@@ -94,6 +98,16 @@ final class NetworkNames {
     }
     return Optional.ofNullable(endpoints.get(name)).map(all -> new NameTarget(
         addresses(preferred(all, NetworkEndpoint::getServing)).distinct().toList(), false));
+  }
+
+  /**
+   * Returns what a task finds under tasks.NAME of its own service besides the serving tasks. A new member of a cluster may wait
+   * until it is listed there, and would then never be ready.
+   */
+  List<IpAddress> heldPeers(String name, Requester requester) {
+    boolean isOwnService = name.startsWith(TASKS) && services.getOrDefault(name.substring(TASKS.length()), List.of()).stream()
+        .anyMatch(service -> service.getServiceId().equals(requester.serviceId()));
+    return isOwnService ? addresses(heldTasks.getOrDefault(requester.serviceId(), List.of())).toList() : List.of();
   }
 
   /**

@@ -91,6 +91,19 @@ class DirectoryTest {
   }
 
   @Test
+  void taskThatIsNotReadyIsListedOnlyForItsOwnService() {
+    NetworkChange.Builder held = task("front", "db", List.of("new"), "10.0.1.12/24").toBuilder();
+    held.getEndpointBuilder().setServing(false).setHeld(true);
+    Directory directory = Directory.of(NetworkStateFixtures.of(network("front"),
+        NetworkStateFixtures.service("front", List.of("db")), held.build(), task("front", "db", List.of("old"), "10.0.1.11/24")));
+    Optional<QueryContext.Requester> member = Optional.of(new QueryContext.Requester("new", "db", "shop", Map.of()));
+
+    assertThat(directory.find("tasks.db", REQUESTER.networks(), member).orElseThrow().addresses()).map(IpAddress::toString)
+        .containsExactly("10.0.1.11", "10.0.1.12");
+    assertThat(resolveIn("shop", "tasks.db", directory)).map(IpAddress::toString).containsExactly("10.0.1.11");
+  }
+
+  @Test
   void startingTaskResolvesWithinItsStackWhileNoneIsHealthy() {
     NetworkChange db = NetworkStateFixtures.service("front", List.of("db"));
     NetworkChange.Builder starting = task("front", "db", List.of("new"), "10.0.1.12/24").toBuilder();
