@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Deploys of applications as users build them: behind a proxy, with only a published port, or with uploads. */
 @Tag("longer")
@@ -177,6 +178,21 @@ class ShapedDeploysTest {
     given(labelled(mounting(web(1, Program.GOOD), "/srv/files"), "swarmd.create-host-path", label));
 
     assertThat(shop.submit(shop.request(mounting(web(1, Program.GOOD), "/srv/files"))).getUnchanged()).isEqualTo(isUnchanged);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void workerThatAlreadyKeepsCrashingUndoesNoGoodVersion(boolean isBetweenCrashes) {
+    ServiceSpec.Builder worker = shop.spec("worker", 1, Program.CRASHES_SOON);
+    shop.deploy(web(1, Program.GOOD), worker);
+    shop.await(() -> shop.serving("worker").isEmpty());
+    shop.await(() -> shop.serving("worker").isPresent() == isBetweenCrashes);
+
+    StackRevision revision = shop.deploy(web(2, Program.GOOD), worker);
+
+    assertThat(revision.getFailure().getService()).isEqualTo("shop_worker");
+    assertThat(revision.getRestored()).isFalse();
+    assertThat(shop.running()).contains("web:2").doesNotContain("web:1");
   }
 
   @Test

@@ -143,7 +143,8 @@ final class DeployPlan {
     DeployStep.Builder step = DeployStep.newBuilder().setName(name);
     before.service(name).ifPresent(service -> {
       ServiceTasks tasks = new ServiceTasks(service, before.store());
-      step.setServiceId(service.getId()).setWasRunning(tasks.isConverged()).setWasPaused(tasks.isPaused())
+      boolean wasRunning = tasks.isConverged() && !CrashLoop.isBetweenCrashes(tasks, parts.environment().now());
+      step.setServiceId(service.getId()).setWasRunning(wasRunning).setWasPaused(tasks.isPaused())
           .setReplicas(service.getSpec().getReplicated().getReplicas());
     });
     steps.put(name, step);
