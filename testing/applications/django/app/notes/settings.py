@@ -16,6 +16,7 @@ DATABASES = {"default": {
     "NAME": environ["POSTGRES_DB"],
     "USER": environ["POSTGRES_USER"],
     "PASSWORD": environ["POSTGRES_PASSWORD"],
+    "CONN_MAX_AGE": 60,
 }}
 DEFAULT_AUTO_FIELD = "django.db.models.AutoField"
 TIME_ZONE = "UTC"
@@ -31,4 +32,6 @@ LOGGING = {
     "disable_existing_loggers": False,
     "handlers": {"console": {"class": "logging.StreamHandler"}},
     "root": {"handlers": ["console"]},
+    # By default, each error also renders a report for mail, which takes more CPU time than the page.
+    "loggers": {"django": {"handlers": []}},
 }

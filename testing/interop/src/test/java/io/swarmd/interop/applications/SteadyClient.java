@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Requests some URLs five times a second, each time on a new connection. */
+/** Requests some URLs up to five times a second, each time on a new connection. */
 public final class SteadyClient implements AutoCloseable {
 
   private static final Path PROGRAM =

@@ -1,4 +1,4 @@
-"""Requests the URLs five times a second, whatever becomes of earlier requests: steady.py HOST URL...
+"""Requests each URL up to five times a second: steady.py HOST URL...
 Prints a line for each: the status and the release, or the error. After SIGTERM, it waits for the open requests."""
 import http.client
 import signal
@@ -7,7 +7,9 @@ import threading
 import time
 from urllib.parse import urlsplit
 
-INTERVAL_SECONDS = 0.2
+# Without a limit of open requests, a busy machine would fall behind until requests fail, whatever a deploy does.
+CLIENTS_PER_URL = 2
+INTERVAL_SECONDS = 0.4
 TIMEOUT_SECONDS = 50
 host, urls = sys.argv[1], sys.argv[2:]
 stopped = threading.Event()
@@ -30,6 +32,13 @@ def request(url):
     sys.stdout.flush()
 
 
-while not stopped.wait(INTERVAL_SECONDS):
-    for one in urls:
-        threading.Thread(target=request, args=(one,)).start()
+def repeat(url):
+    while not stopped.wait(INTERVAL_SECONDS):
+        request(url)
+
+
+clients = [threading.Thread(target=repeat, args=(url,)) for url in urls * CLIENTS_PER_URL]
+for client in clients:
+    client.start()
+for client in clients:
+    client.join()
