@@ -7,25 +7,36 @@ import sys
 import time
 from pathlib import Path
 
+import applications
 import client
+from cases import CASES, SERIES
 from deploys import VERSIONS, Site
 from faults import PREPARATIONS, all_faults
 from machine import ROOT
+from server import Server
 from swarm import Swarm, processes
+
+DEPLOYS = [*VERSIONS, *CASES, SERIES]
+DEPLOY_GROUPS = {"stand-in": list(VERSIONS), "applications": list(CASES)}
 
 
 def parse_options():
     names = list(all_faults(0))
     parser = argparse.ArgumentParser(prog="outages", description=__doc__)
     parser.add_argument("faults", nargs="*", metavar="FAULT", help=f"{', '.join(names)} (default: all but load and loss)")
-    parser.add_argument("--deploys", nargs="*", choices=list(VERSIONS), metavar="VERSION",
-                        help=f"measure deploys instead of faults: {', '.join(VERSIONS)} (default: all)")
+    parser.add_argument("--deploys", nargs="*", choices=[*DEPLOYS, *DEPLOY_GROUPS], metavar="CASE",
+                        help=f"measure deploys instead of faults. Of a stand-in: {', '.join(VERSIONS)}. Of real applications: "
+                             f"{', '.join(CASES)}, {SERIES}. Groups, without {SERIES}: {', '.join(DEPLOY_GROUPS)} "
+                             "(default: both)")
+    parser.add_argument("--count", type=int, default=50, help=f"number of deploys in {SERIES} (default: 50)")
     parser.add_argument("--minutes", type=int, default=10, help="duration of load and loss (default: 10)")
     parser.add_argument("--only", choices=("swarmd", "docker", "compose"), help="measure one side")
     parser.add_argument("--engine", type=Path, metavar="DIR", help="use the Docker Engine whose packages are unpacked in DIR")
     parser.add_argument("--swarmd", type=Path, metavar="DIR", default=ROOT, help="use another built checkout")
     parser.add_argument("--logs", type=Path, metavar="DIR", help="save the daemons' logs there, and print each failed request")
     parser.add_argument("--keep", type=int, choices=(1, 3), metavar="MANAGERS", help="only start a swarm, until interrupted")
+    # The script passes this for a first run, outside the private network.
+    parser.add_argument("--prepare", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()
     for name in set(options.faults) - set(names):
         parser.error(f"FAULT: {name} is not one of {', '.join(names)}")
@@ -33,6 +44,10 @@ def parse_options():
         parser.error("--only compose needs --deploys")
     if options.deploys is not None and options.only in (None, "compose") and not shutil.which("docker-compose"):
         parser.error("docker-compose is missing: install it, or choose a side with --only")
+    if options.count < 1:
+        parser.error("--count must be at least 1")
+    if options.deploys is not None:
+        options.deploys = [name for word in options.deploys or DEPLOY_GROUPS for name in DEPLOY_GROUPS.get(word, [word])]
     options.faults = options.faults or [name for name in names if name not in ("load", "loss")]
     return options
 
@@ -83,19 +98,26 @@ def measure_side(side, managers, options):
         swarm.close()
 
 
-def measure_deploys(options):
-    print("| The new version | Orchestrator | Failed requests: port | Route | Exit code | Version that serves | Load |")
-    print("|---" * 7 + "|")
+def measure_deploys(table, names, columns, create_site, options):
+    if not names:
+        return
+    print("\n|", " | ".join([*columns, "Load"]), "|")
+    print("|---" * (len(columns) + 1) + "|")
     for side in [options.only] if options.only else ("swarmd", "docker", "compose"):
-        directory = Path(os.environ["OUTAGES_DIR"], side)
-        site = Site(side, directory, options.swarmd.resolve())
+        server = Server(side, Path(os.environ["OUTAGES_DIR"], f"{table}-{side}"), options.swarmd.resolve())
         try:
-            site.create()
-            for name in options.deploys or VERSIONS:
-                print("|", " | ".join([VERSIONS[name].text, side, *site.measure(name), f"{os.getloadavg()[0]:.0f}"]), "|")
+            server.create()
+            site = create_site(server)
+            for name in names:
+                if cells := site.measure(name):
+                    print("|", " | ".join([*cells, f"{os.getloadavg()[0]:.0f}"]), "|")
         finally:
-            save_logs(directory, options)
-            site.machine.power_off()
+            save_logs(server.directory, options)
+            server.machine.power_off()
+
+
+def application_cases(options):
+    return [name for name in options.deploys or [] if name not in VERSIONS]
 
 
 def save_logs(directory, options):
@@ -107,13 +129,19 @@ def save_logs(directory, options):
 
 def main():
     options = parse_options()
+    if options.prepare:
+        if application_cases(options):
+            applications.build_root()
+        return
     for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
         del os.environ[name]
     if options.engine:
         engine = options.engine.resolve()
         os.environ["PATH"] = f"{engine}/usr/sbin:{engine}/usr/bin:{os.environ['PATH']}"
     if options.deploys is not None:
-        measure_deploys(options)
+        measure_deploys("stand-in", [name for name in options.deploys if name in VERSIONS], Site.COLUMNS, Site, options)
+        measure_deploys("real", application_cases(options), applications.COLUMNS,
+                        lambda server: applications.Applications(server, options.count), options)
         return
     print("| Fault | Orchestrator | Failed requests: port | Route | Tasks stopped on surviving nodes | Paths judged broken |")
     print("|---" * 6 + "|")

@@ -16,38 +16,40 @@ class Request(NamedTuple):
     address: str
     error: str
     body: bytes
+    # The version of a real application.
+    release: str
 
 
-def request(address, port, delay=0):
+def request(address, port, delay=0, path="/"):
     """The application waits `delay` seconds before it answers."""
-    sent, body = time.monotonic(), b""
+    sent, body, release = time.monotonic(), b"", ""
     connection = http.client.HTTPConnection(address, port, timeout=TIMEOUT_SECONDS + delay)
     try:
-        connection.request("GET", "/", headers={"Host": HOST, "Delay": delay})
+        connection.request("GET", path, headers={"Host": HOST, "Delay": delay})
         response = connection.getresponse()
-        body = response.read()
+        body, release = response.read(), response.getheader("X-Release", "")
         error = "" if response.status == 200 else f"{response.status} {body[:80]!r}"
     except (OSError, http.client.HTTPException) as failure:
         error = repr(failure)
     finally:
         connection.close()
     late = time.monotonic() - sent > TIMEOUT_SECONDS + delay
-    return Request(sent, address, error or ("answered too late" if late else ""), body)
+    return Request(sent, address, error or ("answered too late" if late else ""), body, release)
 
 
 class Client:
-    def __init__(self, addresses, port, delay=0):
+    def __init__(self, addresses, port, delay=0, path="/"):
         self._stopped = threading.Event()
         self._requests = []
-        self._thread = threading.Thread(target=self._send, args=(addresses, port, delay), daemon=True)
+        self._thread = threading.Thread(target=self._send, args=(addresses, port, delay, path), daemon=True)
         self._thread.start()
 
-    def _send(self, addresses, port, delay):
+    def _send(self, addresses, port, delay, path):
         with ThreadPoolExecutor(64 + int(delay / INTERVAL_SECONDS)) as pool:
             for address in itertools.cycle(addresses):
                 if self._stopped.wait(INTERVAL_SECONDS):
                     return
-                self._requests.append(pool.submit(request, address, port, delay))
+                self._requests.append(pool.submit(request, address, port, delay, path))
 
     def stop(self):
         self._stopped.set()
