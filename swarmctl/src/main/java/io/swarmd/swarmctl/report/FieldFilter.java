@@ -58,6 +58,7 @@ record FieldFilter(TextFilter texts) {
       Rollout.Trial failure
       StatusReason failure
       TaskActivity last_cause
+      TaskGate problem
       TaskStatus message err
       UpdateStatus message
       """);

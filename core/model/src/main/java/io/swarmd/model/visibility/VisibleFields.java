@@ -97,6 +97,7 @@ public final class VisibleFields {
       StatusReason code task_id failure
       Task id service_id node_id copy_from_node_id
       TaskActivity phase last_cause last_code
+      TaskGate problem
       TaskStatus message err applied_by
       Topology.SegmentsEntry key value
       TunnelAdmission public_key address refusal
