@@ -142,7 +142,7 @@ class ShapedDeploysTest {
 
   @ParameterizedTest
   @CsvSource({"1, app", "2, app", "2, ''"})
-  void applicationWithoutHttpIsJudgedThroughItsProxy(int proxyVersion, String dependency) {
+  void applicationWithoutHttpIsCheckedThroughItsProxy(int proxyVersion, String dependency) {
     String[] dependencies = dependency.isEmpty() ? new String[0] : new String[] {dependency};
     given(app(1, Program.FAST_CGI), web(1, Program.PROXY, dependencies));
 
@@ -152,6 +152,18 @@ class ShapedDeploysTest {
         .isEqualTo("since the new version of service shop_app has traffic, shop_web responds to shop.test with status 500");
     assertThat(shop.outages.get("web")).isLessThan(20);
     given(app(3, Program.FAST_CGI), web(proxyVersion, Program.PROXY, dependencies));
+  }
+
+  @Test
+  void proxyThatTheFileLeavesOutIsCheckedToo() {
+    given(app(1, Program.FAST_CGI), web(1, Program.PROXY));
+
+    shop.submit(shop.request(app(2, Program.FAST_CGI_ERRORS)).setPrune(false));
+    StackRevision revision = shop.outcome();
+
+    assertThat(revision.getFailure().getMessage())
+        .contains("shop_app has traffic, shop_web responds to shop.test with status 500");
+    assertThat(shop.running()).containsExactly("app:1", "web:1");
   }
 
   @Test
@@ -256,7 +268,7 @@ class ShapedDeploysTest {
   }
 
   @Test
-  void newVersionIsNotBlamedWhileTheOldOneFailsToo() {
+  void newVersionIsNotRejectedWhileTheOldOneFailsToo() {
     given(web(1, Program.GOOD));
     shop.submit(shop.request(web(2, Program.GOOD)));
     shop.isProviderDown = true;
@@ -267,7 +279,7 @@ class ShapedDeploysTest {
   }
 
   @Test
-  void versionThatTheWatchCannotJudgeIsNotGood() {
+  void versionThatTheWatchCannotCheckIsNotGood() {
     given(web(1, Program.GOOD));
     switchTo(web(2, Program.GOOD));
     shop.isProviderDown = true;

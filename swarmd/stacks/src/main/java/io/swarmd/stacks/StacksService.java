@@ -95,7 +95,7 @@ public final class StacksService extends StacksGrpc.StacksImplBase {
       }
       StackHistory.Builder history = existing(stack).history().toBuilder().clearBaselines();
       for (StackRevision.Builder revision : history.getRevisionsBuilderList()) {
-        revision.clearFiles().clearImages().clearRequestId();
+        revision.clearFiles().clearImages().clearRequestId().clearUnlistedEntries();
         if (!isOwner) {
           redact(revision);
         }

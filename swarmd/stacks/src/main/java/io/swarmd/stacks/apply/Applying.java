@@ -203,21 +203,21 @@ final class Applying implements Phase {
     }
   }
 
-  /** The watch starts again whenever errors would prove nothing. A version that it never gets to judge is not good. */
+  /** The watch starts again whenever errors would prove nothing. A version that it cannot check is not good. */
   private Optional<Consumer<StackEditor>> watch(StackView stack, StackRevision revision, Instant now) {
-    Optional<String> doubt = check.doubt(now);
-    if (isVerified(revision) && (watchStart.isEmpty() || doubt.isPresent())) {
+    Optional<String> obstacle = check.whyInconclusive(now);
+    if (isVerified(revision) && (watchStart.isEmpty() || obstacle.isPresent())) {
       watchEnd = now.plus(WATCH);
     }
     watchStart = Optional.of(watchStart.orElse(now));
     if (hasTimedTrial(stack)) {
       return Optional.empty();
     }
-    if (doubt.isPresent() && now.isAfter(watchStart.get().plus(MAX_WATCH))) {
+    if (obstacle.isPresent() && now.isAfter(watchStart.get().plus(MAX_WATCH))) {
       return Optional.of(editor -> {
         succeed(editor, revision);
         editor.revision(revision.getNumber()).clearGood().setUnverified(true)
-            .addWarnings("the new version could not be judged, as " + doubt.get());
+            .addWarnings("the new version could not be checked, as " + obstacle.get());
       });
     }
     return now.isBefore(watchEnd) ? Optional.empty() : Optional.of(editor -> succeed(editor, revision));

@@ -204,6 +204,7 @@ final class DeployPlan {
     return CompletableFuture.allOf(Stream.concat(Stream.of(baselines), images.stream()).toArray(CompletableFuture[]::new))
         .thenApplyAsync(_ -> {
           methods.choose(Expectation.Tolerance.of(revision));
+          revision.addAllUnlistedEntries(methods.unlistedEntries());
           images.stream().flatMap(image -> image.join().stream()).findFirst().ifPresent(revision::setFailure);
           if (!target.isRollback() && !before.services().isEmpty()) {
             Stages.assign(Maps.transformValues(after, Service::getSpec), before.currentSpecs(), steps);

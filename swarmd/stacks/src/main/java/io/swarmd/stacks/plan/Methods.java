@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Decides for each service of a deploy whether it is verified, against what, and whether its versions overlap. For one plan. */
 final class Methods {
@@ -36,6 +37,7 @@ final class Methods {
   private final Map<String, Service> services;
   private final Map<String, DeployStep.Builder> steps;
   private final Map<String, CompletableFuture<Optional<Baseline>>> baselines = new LinkedHashMap<>();
+  private final Map<Service, CompletableFuture<Optional<Baseline>>> unlisted = new LinkedHashMap<>();
 
   /** @param services those that the deploy lists, as it would store them; all maps are by name */
   Methods(StackView before, StackView after, Map<String, Service> services, Map<String, DeployStep.Builder> steps) {
@@ -54,11 +56,26 @@ final class Methods {
   CompletableFuture<Void> askNodes(Baselines nodes, StackRevision superseded) {
     boolean verifiesAny = verifiesAny();
     for (String name : services.keySet()) {
-      if (needsVerification(name) || (verifiesAny && isEntry(name))) {
+      if (needsVerification(name) || (verifiesAny && before.service(name).isPresent() && isEntry(traits(name)))) {
         baselines.put(name, baseline(name, nodes, superseded));
       }
     }
-    return CompletableFuture.allOf(baselines.values().toArray(CompletableFuture[]::new));
+    for (Service service : before.services()) {
+      boolean isListed = steps.containsKey(Specs.name(service.getSpec()));
+      if (verifiesAny && !isListed && isEntry(new ServiceTraits(service, before.store()))) {
+        unlisted.put(service, nodes.of(new ServiceTasks(service, before.store()), service.getSpec()));
+      }
+    }
+    return CompletableFuture.allOf(
+        Stream.concat(baselines.values().stream(), unlisted.values().stream()).toArray(CompletableFuture[]::new));
+  }
+
+  /** A file may have only a part of the stack, while clients reach that part through the rest. */
+  List<DeployStep> unlistedEntries() {
+    List<DeployStep> entries = new ArrayList<>();
+    unlisted.forEach((service, response) -> response.join().ifPresent(baseline -> entries.add(DeployStep.newBuilder()
+        .setName(Specs.name(service.getSpec())).setServiceId(service.getId()).setBaseline(baseline).build())));
+    return entries;
   }
 
   private ServiceTraits traits(String name) {
@@ -69,19 +86,18 @@ final class Methods {
     return Overlap.ownRules(traits(name), services.values());
   }
 
-  private boolean isServer(String name) {
-    ServiceSpec spec = services.get(name).getSpec();
+  private static boolean isServer(ServiceSpec spec) {
     return !Schedule.isJobOrScheduled(spec) && VolumeWriter.isActive(spec);
   }
 
   private boolean needsVerification(String name) {
-    return isServer(name) && predecessor(name).filter(old -> isRenamed(name) || SpecChange.replacesTasks(old, services.get(name))
+    Service next = services.get(name);
+    return isServer(next.getSpec()) && predecessor(name).filter(old -> isRenamed(name) || SpecChange.replacesTasks(old, next)
         || !traits(name).declaredPorts().containsAll(new ServiceTraits(old, before.store()).declaredPorts())).isPresent();
   }
 
-  private boolean isEntry(String name) {
-    return isServer(name) && before.service(name).isPresent() && !DeployLabels.optsOut(services.get(name).getSpec())
-        && !traits(name).declaredPorts().isEmpty();
+  private static boolean isEntry(ServiceTraits service) {
+    return isServer(service.spec()) && !DeployLabels.optsOut(service.spec()) && !service.declaredPorts().isEmpty();
   }
 
   private boolean isRenamed(String name) {

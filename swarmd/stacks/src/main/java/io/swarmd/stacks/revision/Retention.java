@@ -27,7 +27,7 @@ final class Retention {
       if (result.size() < RECENT || StackRecord.isActive(revision)) {
         kept.addAll(List.of(revision.getNumber(), revision.getBase()));
       } else {
-        entry.clearSteps();
+        entry.clearSteps().clearUnlistedEntries();
       }
       if (!kept.contains(revision.getNumber())) {
         entry.clearKept().clearFiles().clearImages();

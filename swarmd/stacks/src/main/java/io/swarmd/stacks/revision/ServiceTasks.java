@@ -32,7 +32,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** The tasks of one service in one state of the store, as a deploy judges them. It lists them once. Not thread-safe. */
+/** The tasks of one service in one state of the store, as a deploy sees them. It lists them once. Not thread-safe. */
 public final class ServiceTasks {
 
   private static final Duration EARLY_EXIT = Duration.ofMinutes(2);

@@ -42,13 +42,12 @@ final class EntryCheck {
         && step.getBaseline().getResponsesCount() > 0;
   }
 
-  Optional<DeployFailure> run(Pass pass, boolean isExcused) {
+  Optional<DeployFailure> run(Pass pass, boolean ignoresErrors) {
     awaited = Optional.empty();
     Set<String> probed = new HashSet<>();
-    // A later stage may bring the version that fits what has changed so far.
-    if (pass.servers(Progress.PENDING).isEmpty() && pass.servers(Progress.WRITTEN).isEmpty()) {
-      for (DeployStep step : pass.revision().getStepsList()) {
-        Optional<DeployFailure> failure = isEntry(step) ? run(pass, step, isExcused, probed) : Optional.empty();
+    if (pass.haveAllServersSwitched()) {
+      for (DeployStep step : pass.watched()) {
+        Optional<DeployFailure> failure = isEntry(step) ? run(pass, step, ignoresErrors, probed) : Optional.empty();
         if (failure.isPresent()) {
           return failure;
         }
@@ -58,26 +57,26 @@ final class EntryCheck {
     return Optional.empty();
   }
 
-  private Optional<DeployFailure> run(Pass pass, DeployStep step, boolean isExcused, Set<String> probed) {
-    List<DeployStep> suspects = pass.suspects(step);
+  private Optional<DeployFailure> run(Pass pass, DeployStep step, boolean ignoresErrors, Set<String> probed) {
+    List<DeployStep> switched = pass.otherSwitched(step);
     Optional<Task> found = pass.tasks(step).flatMap(tasks -> tasks.serving().stream().min(TaskTime.FIRST_MADE_FIRST));
-    if (suspects.isEmpty() || found.isEmpty()) {
+    if (switched.isEmpty() || found.isEmpty()) {
       return Optional.empty();
     }
     Task task = found.get();
     probed.add(task.getId());
     TaskCheck check = checks.computeIfAbsent(task.getId(), _ -> context.newCheck(STEADY, pass.now()));
-    if (isExcused) {
-      check.excuse();
+    if (ignoresErrors) {
+      check.ignoreErrors();
     }
     ServiceTraits version = pass.tasks(step).orElseThrow().traits(task);
-    Duration errorTimeout = pass.errorTimeout(suspects);
+    Duration errorTimeout = pass.errorTimeout(switched);
     boolean isLate = check.isLate(Comparators.max(errorTimeout, DeployLabels.timeout(version.spec())), pass.now());
     if (check.hasFailedFor(errorTimeout) || isLate) {
-      return Optional.of(pass.failure(Reason.NOT_SERVING, step, check.problem(), suspects).toBuilder()
+      return Optional.of(pass.failure(Reason.NOT_SERVING, step, check.problem(), switched).toBuilder()
           .setResponse(check.last().map(Finding::body).orElse("")).build());
     }
-    if (!check.works() && !Pass.hasCheckedPage(suspects.getLast())) {
+    if (!check.works() && !Pass.hasCheckedPage(switched.getLast())) {
       awaited = Optional.of(step.getName());
     }
     if (!check.works() || !check.hasPassedWithin(QUIET_INTERVAL, pass.now())) {

@@ -53,7 +53,7 @@ final class ErrorBurst {
   }
 
   /** What has been read so far does not count. */
-  void excuse() {
+  void ignoreErrors() {
     increases.clear();
   }
 

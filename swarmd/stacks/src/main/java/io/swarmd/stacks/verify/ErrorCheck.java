@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Judges a deploy by what the proxies count on all routes of its stack. */
+/** Checks a deploy by what the proxies count on all routes of its stack. */
 final class ErrorCheck {
 
   private static final int MAX_PAGES = 16;
@@ -29,16 +29,16 @@ final class ErrorCheck {
     this.context = context;
   }
 
-  Optional<DeployFailure> run(Pass pass, boolean isExcused) {
+  Optional<DeployFailure> run(Pass pass, boolean ignoresErrors) {
     if (pass.revision().getAcceptsChanges()) {
       return Optional.empty();
     }
-    boolean allHaveTraffic = pass.servers(Progress.PENDING).isEmpty() && pass.servers(Progress.WRITTEN).isEmpty();
-    for (DeployStep step : pass.revision().getStepsList()) {
+    boolean allHaveTraffic = pass.haveAllServersSwitched();
+    for (DeployStep step : pass.watched()) {
       boolean isWatched = step.getVerified() ? step.getProgress() == Progress.DONE
-          : allHaveTraffic && EntryCheck.isEntry(step) && !pass.suspects(step).isEmpty();
+          : allHaveTraffic && EntryCheck.isEntry(step) && !pass.otherSwitched(step).isEmpty();
       Optional<DeployFailure> failure =
-          isWatched ? pass.tasks(step).flatMap(tasks -> run(pass, step, tasks, isExcused)) : Optional.empty();
+          isWatched ? pass.tasks(step).flatMap(tasks -> run(pass, step, tasks, ignoresErrors)) : Optional.empty();
       if (failure.isPresent()) {
         return failure;
       }
@@ -46,11 +46,11 @@ final class ErrorCheck {
     return Optional.empty();
   }
 
-  private Optional<DeployFailure> run(Pass pass, DeployStep step, ServiceTasks tasks, boolean isExcused) {
+  private Optional<DeployFailure> run(Pass pass, DeployStep step, ServiceTasks tasks, boolean ignoresErrors) {
     ErrorBurst burst = bursts.computeIfAbsent(step.getName(), _ -> new ErrorBurst());
     burst.read(tasks.serving(), context.counts(), step.getOverlaps(), pass.now());
-    if (isExcused) {
-      burst.excuse();
+    if (ignoresErrors) {
+      burst.ignoreErrors();
     }
     Set<Page> known = new HashSet<>();
     boolean isPending = false;
@@ -74,13 +74,13 @@ final class ErrorCheck {
     }
     return isPending ? Optional.empty() : burst.find(step.getBaseline().getErrorRatio(), known::contains).map(problem ->
         step.getVerified() ? pass.failure(Reason.ERROR_BURST, step, Pass.newVersion(step) + problem)
-            : pass.failure(Reason.ERROR_BURST, step, problem, pass.suspects(step)));
+            : pass.failure(Reason.ERROR_BURST, step, problem, pass.otherSwitched(step)));
   }
 
   /** The services behind the route's own come first, as it would fail in both versions because of them. */
   private List<PageComparison> compare(Page page, Pass pass, DeployStep step, ServiceTasks tasks) {
     if (!comparisons.containsKey(page) && comparisons.size() < MAX_PAGES) {
-      List<DeployStep> changed = Stream.concat(pass.suspects(step).stream(), Stream.of(step).filter(DeployStep::getVerified))
+      List<DeployStep> changed = Stream.concat(pass.otherSwitched(step).stream(), Stream.of(step).filter(DeployStep::getVerified))
           .filter(other -> pass.tasks(other).isPresent()).toList();
       comparisons.put(page, tasks.traits().routes().stream().filter(route -> route.name().equals(page.route()))
           .flatMap(route -> changed.stream().flatMap(other -> PageComparison.of(page, route, other, pass, context).stream()))

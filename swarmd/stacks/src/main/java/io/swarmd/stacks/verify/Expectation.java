@@ -99,7 +99,7 @@ public record Expectation(Set<Integer> ports, List<Response> responses, boolean 
     return ports.isEmpty() && responses.isEmpty() && !needsAnyPort;
   }
 
-  Finding judge(Served served) {
+  Finding evaluate(Served served) {
     boolean isFixed = !fixedPorts.isEmpty() && served.ports().containsAll(fixedPorts);
     Optional<Integer> missing = ports.stream().filter(port -> !isFixed && !served.ports().contains(port)).findFirst();
     if (missing.isPresent()) {
@@ -110,10 +110,10 @@ public record Expectation(Set<Integer> ports, List<Response> responses, boolean 
       return new Finding(Kind.NOT_LISTENING, "listens on no port");
     }
     return responses.stream().filter(expected -> !expected.getRoute().isEmpty() || served.ports().contains(expected.getPort()))
-        .map(expected -> judge(expected, served)).max(Comparator.comparing(Finding::kind)).orElse(Finding.WORKS);
+        .map(expected -> evaluate(expected, served)).max(Comparator.comparing(Finding::kind)).orElse(Finding.WORKS);
   }
 
-  private static Finding judge(Response expected, Served served) {
+  private static Finding evaluate(Response expected, Served served) {
     String key = Requests.key(expected);
     Integer status = served.statuses().get(key);
     if (status == null) {

@@ -28,7 +28,7 @@ final class Interruptions {
   void observe(Pass pass) {
     long since = pass.revision().getStepsList().stream().mapToLong(DeployStep::getWrittenAt).filter(version -> version > 0).min()
         .orElse(Long.MAX_VALUE);
-    for (DeployStep step : pass.revision().getStepsList()) {
+    for (DeployStep step : pass.watched()) {
       pass.tasks(step).ifPresent(tasks -> observe(tasks, since, pass.now()));
     }
     if (pass.servers(Progress.WRITTEN).stream().anyMatch(step -> !step.getOverlaps())) {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** One look at a deploy. It lists the tasks of each service at most once. */
 public final class Pass {
@@ -56,6 +57,16 @@ public final class Pass {
         id -> view.get(Table.SERVICE, id).map(service -> new ServiceTasks(service, view)));
   }
 
+  /** The steps, and the services that clients use although the deploy does not list them. */
+  List<DeployStep> watched() {
+    return Stream.concat(revision.getStepsList().stream(), revision.getUnlistedEntriesList().stream()).toList();
+  }
+
+  /** Until then, a later stage may bring the version that fits what has changed so far. */
+  boolean haveAllServersSwitched() {
+    return servers(Progress.PENDING).isEmpty() && servers(Progress.WRITTEN).isEmpty();
+  }
+
   /** The verified steps whose services others may call. */
   List<DeployStep> servers(Progress progress) {
     return revision.getStepsList().stream().filter(step -> step.getVerified() && step.getProgress() == progress)
@@ -63,7 +74,7 @@ public final class Pass {
   }
 
   /** The other services whose new versions have traffic, and may make this one fail. Those without a checked page come last. */
-  List<DeployStep> suspects(DeployStep step) {
+  List<DeployStep> otherSwitched(DeployStep step) {
     return servers(Progress.DONE).stream().filter(other -> !other.getName().equals(step.getName()))
         .sorted(Comparator.comparing(other -> !hasCheckedPage(other))).toList();
   }
@@ -79,7 +90,7 @@ public final class Pass {
         .max(Comparator.naturalOrder()).orElse(ERROR_TIMEOUT);
   }
 
-  /** Blames the new version of a service. */
+  /** Names the new version of a service as the cause. */
   DeployFailure failure(Reason reason, DeployStep step, String message) {
     Optional<Task> example = tasks(step).flatMap(tasks ->
         tasks.current().stream().filter(TaskStates::mayHaveOutput).max(TaskTime.OLDEST_FIRST));
@@ -87,10 +98,10 @@ public final class Pass {
         .setTaskId(example.map(Task::getId).orElse("")).build();
   }
 
-  /** Blames the likeliest of the suspects for what a service in front of them does. */
-  DeployFailure failure(Reason reason, DeployStep front, String problem, List<DeployStep> suspects) {
-    String others = suspects.stream().limit(suspects.size() - 1L).map(DeployStep::getName).collect(Collectors.joining(", "));
-    return failure(reason, suspects.getLast(), "since " + newVersion(suspects.getLast()) + "has traffic, " + front.getName() + " "
+  /** Names the likeliest of the other services as the cause of what a service in front of them does. */
+  DeployFailure failure(Reason reason, DeployStep front, String problem, List<DeployStep> switched) {
+    String others = switched.stream().limit(switched.size() - 1L).map(DeployStep::getName).collect(Collectors.joining(", "));
+    return failure(reason, switched.getLast(), "since " + newVersion(switched.getLast()) + "has traffic, " + front.getName() + " "
         + problem + (others.isEmpty() ? "" : "; the deploy has also changed " + ProblemRules.line(others)));
   }
 

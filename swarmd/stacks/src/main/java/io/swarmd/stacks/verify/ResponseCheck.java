@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Probes the new tasks of one service. Before it blames them for a response, it asks an old one. */
+/** Probes the new tasks of one service. Before it rejects them for a response, it asks an old one. */
 final class ResponseCheck {
 
   /** An older result of the old task says nothing about the present. */
@@ -34,8 +34,8 @@ final class ResponseCheck {
     this.context = context;
   }
 
-  /** @param isExcused whether another service is down or starting, which may explain errors */
-  Optional<DeployFailure> run(Pass pass, DeployStep step, ServiceTasks tasks, boolean isExcused) {
+  /** @param ignoresErrors whether another service is down or starting, which may explain errors */
+  Optional<DeployFailure> run(Pass pass, DeployStep step, ServiceTasks tasks, boolean ignoresErrors) {
     ServiceTraits version = tasks.traits();
     Expectation expected = Expectation.of(step.getBaseline(), version, Expectation.Tolerance.of(pass.revision()));
     List<Task> working = expected.isEmpty() ? List.of() : tasks.working();
@@ -43,10 +43,10 @@ final class ResponseCheck {
     List<RouteRequest> requests = Requests.of(expected.responses(), version);
     for (Task task : working) {
       TaskCheck check = checks.computeIfAbsent(task.getId(), _ -> newCheck(step, task, pass.now()));
-      if (isExcused) {
-        check.excuse();
+      if (ignoresErrors) {
+        check.ignoreErrors();
       }
-      Optional<DeployFailure> failure = judge(check, pass, step, tasks);
+      Optional<DeployFailure> failure = findFailure(check, pass, step, tasks);
       if (failure.isPresent()) {
         DeployFailure.Builder found = failure.get().toBuilder().setResponse(check.last().map(Finding::body).orElse(""));
         return Optional.of((found.getService().equals(step.getName()) ? found.setTaskId(task.getId()) : found).build());
@@ -82,7 +82,7 @@ final class ResponseCheck {
     return check.isLast(Finding.Kind.WRONG) || check.isLast(Finding.Kind.UNAVAILABLE);
   }
 
-  private Optional<DeployFailure> judge(TaskCheck check, Pass pass, DeployStep step, ServiceTasks tasks) {
+  private Optional<DeployFailure> findFailure(TaskCheck check, Pass pass, DeployStep step, ServiceTasks tasks) {
     Duration timeout = DeployLabels.timeout(tasks.service().getSpec());
     boolean oldFailsToo = oldCheck.filter(ResponseCheck::hasBadResponse).isPresent();
     if (check.isLate(timeout, pass.now())) {
@@ -96,15 +96,18 @@ final class ResponseCheck {
     if (!hasBadResponse(check)) {
       return Optional.empty();
     }
-    List<DeployStep> suspects = pass.suspects(step);
+    List<DeployStep> switched = pass.otherSwitched(step);
     if (oldFailsToo) {
-      boolean hasFailed = !suspects.isEmpty() && check.hasFailedFor(pass.errorTimeout(suspects));
-      return hasFailed ? Optional.of(pass.failure(Reason.NOT_SERVING, step, check.problem(), suspects)) : Optional.empty();
+      boolean hasFailed = !switched.isEmpty() && check.hasFailedFor(pass.errorTimeout(switched));
+      return hasFailed ? Optional.of(pass.failure(Reason.NOT_SERVING, step, check.problem(), switched)) : Optional.empty();
     }
-    return isToBlame(check, pass, step) ? Optional.of(own(pass, step, check.problem() + otherCause(suspects))) : Optional.empty();
+    if (!isNewVersionAtFault(check, pass, step)) {
+      return Optional.empty();
+    }
+    return Optional.of(own(pass, step, check.problem() + otherCause(switched)));
   }
 
-  private boolean isToBlame(TaskCheck check, Pass pass, DeployStep step) {
+  private boolean isNewVersionAtFault(TaskCheck check, Pass pass, DeployStep step) {
     if (oldCheck.filter(old -> !old.hasPassedWithin(RECENT, pass.now())).isPresent()) {
       return false;
     }
@@ -117,9 +120,9 @@ final class ResponseCheck {
     return check.hasBeenWrongFor(pass.errorTimeout(Stream.concat(Stream.of(step), peers).toList()));
   }
 
-  private String otherCause(List<DeployStep> suspects) {
-    return oldCheck.isPresent() || suspects.isEmpty() || Pass.hasCheckedPage(suspects.getLast()) ? ""
-        : "; the deploy has also changed " + suspects.getLast().getName();
+  private String otherCause(List<DeployStep> switched) {
+    return oldCheck.isPresent() || switched.isEmpty() || Pass.hasCheckedPage(switched.getLast()) ? ""
+        : "; the deploy has also changed " + switched.getLast().getName();
   }
 
   private static DeployFailure own(Pass pass, DeployStep step, String problem) {
@@ -130,7 +133,7 @@ final class ResponseCheck {
     return checks.values().stream().allMatch(TaskCheck::works);
   }
 
-  /** Whether a task has failed several probes in a row, whoever is to blame. */
+  /** Whether a task has failed several probes in a row, whatever the cause. */
   boolean keepsFailing() {
     return checks.values().stream().anyMatch(check -> check.hasFailedFor(Duration.ZERO));
   }

@@ -35,7 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 
-/** Judges one service of a deploy. */
+/** Checks one service of a deploy. */
 final class ServiceCheck {
 
   private final CheckContext context;
@@ -55,7 +55,7 @@ final class ServiceCheck {
     return responses;
   }
 
-  Verdict untilReady(Pass pass, DeployStep step, ServiceTasks tasks, boolean isExcused) {
+  Verdict untilReady(Pass pass, DeployStep step, ServiceTasks tasks, boolean ignoresErrors) {
     if (tasks.isIdle()) {
       return new Verdict.Ready();
     }
@@ -67,7 +67,7 @@ final class ServiceCheck {
     Optional<String> permanent = isInitializing(pass.revision(), step, tasks) ? Optional.empty() : progress.permanentFailure();
     Optional<DeployFailure> failure = permanent.map(why -> failure(Reason.NOT_CONVERGED, pass, step, why))
         .or(() -> tooManyExits(pass, step, allowedExits(pass.revision(), step)))
-        .or(() -> step.getVerified() ? responses.run(pass, step, tasks, isExcused) : Optional.empty())
+        .or(() -> step.getVerified() ? responses.run(pass, step, tasks, ignoresErrors) : Optional.empty())
         .or(() -> stuck(pass, step, tasks, progress));
     if (failure.isPresent()) {
       return new Verdict.Failed(failure.get());
@@ -90,7 +90,7 @@ final class ServiceCheck {
         && tasks.current().stream().anyMatch(task -> TaskReason.of(task).is(ReasonCode.NOT_HEALTHY_YET));
   }
 
-  Optional<DeployFailure> afterReady(Pass pass, DeployStep step, ServiceTasks tasks, boolean isExcused) {
+  Optional<DeployFailure> afterReady(Pass pass, DeployStep step, ServiceTasks tasks, boolean ignoresErrors) {
     if (!tasks.service().getRollout().getTrial().getFailure().isEmpty()) {
       return tasks.progress().permanentFailure().map(why -> failure(Reason.NOT_CONVERGED, pass, step, why));
     }
@@ -98,7 +98,7 @@ final class ServiceCheck {
       return Optional.empty();
     }
     recordExits(step, tasks);
-    return tooManyExits(pass, step, 0).or(() -> responses.run(pass, step, tasks, isExcused));
+    return tooManyExits(pass, step, 0).or(() -> responses.run(pass, step, tasks, ignoresErrors));
   }
 
   /** Tasks without traffic may fail until another service of their stage is up, which costs no request. */

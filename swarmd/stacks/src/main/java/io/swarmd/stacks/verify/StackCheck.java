@@ -12,8 +12,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
-/** Judges a deploy. Its timers are in memory, so a new leader starts them again. */
+/** Checks a deploy. Its timers are in memory, so a new leader starts them again. */
 public final class StackCheck {
 
   private final CheckContext context;
@@ -21,6 +23,8 @@ public final class StackCheck {
   private final Interruptions interruptions = new Interruptions();
   private final EntryCheck entries;
   private final ErrorCheck errors;
+  /** The services that the current pass found down or starting. */
+  private Set<String> starting = Set.of();
 
   public StackCheck(CheckContext context) {
     this.context = context;
@@ -32,6 +36,8 @@ public final class StackCheck {
   public void observe(Pass pass) {
     if (pass.revision().getStepsList().stream().anyMatch(DeployStep::getVerified)) {
       interruptions.observe(pass);
+      starting = pass.revision().getStepsList().stream().filter(step -> isStarting(pass, step)).map(DeployStep::getName)
+          .collect(Collectors.toSet());
     }
   }
 
@@ -39,20 +45,20 @@ public final class StackCheck {
     return services.computeIfAbsent(step.getName(), _ -> new ServiceCheck(context));
   }
 
-  /** Judges a service that has not been ready yet. */
+  /** Checks a service that has not been ready yet. */
   public Verdict untilReady(Pass pass, DeployStep step) {
-    return check(step).untilReady(pass, step, pass.tasks(step).orElseThrow(), isExcused(pass, step));
+    return check(step).untilReady(pass, step, pass.tasks(step).orElseThrow(), hasOtherCause(pass, step));
   }
 
-  /** Judges a service whose new version has the traffic. */
+  /** Checks a service whose new version has the traffic. */
   public Optional<DeployFailure> afterReady(Pass pass, DeployStep step) {
-    return check(step).afterReady(pass, step, pass.tasks(step).orElseThrow(), isExcused(pass, step));
+    return check(step).afterReady(pass, step, pass.tasks(step).orElseThrow(), hasOtherCause(pass, step));
   }
 
   /** Whether another service is down, so that the errors of this one prove nothing. */
-  private boolean isExcused(Pass pass, DeployStep step) {
-    return interruptions.hasLostTasks(pass.now()) || (step.getVerified() && pass.revision().getStepsList().stream()
-        .filter(other -> !other.getName().equals(step.getName())).anyMatch(other -> isStarting(pass, other)));
+  private boolean hasOtherCause(Pass pass, DeployStep step) {
+    boolean isOtherStarting = starting.stream().anyMatch(name -> !name.equals(step.getName()));
+    return interruptions.hasLostTasks(pass.now()) || (step.getVerified() && isOtherStarting);
   }
 
   private boolean isStarting(Pass pass, DeployStep step) {
@@ -63,7 +69,7 @@ public final class StackCheck {
         .filter(tasks -> tasks.working().isEmpty() || check(step).responses().isStarting()).isPresent();
   }
 
-  /** Judges what clients get from the stack as a whole. */
+  /** Checks what clients get from the stack as a whole. */
   public Optional<DeployFailure> ofClients(Pass pass) {
     return entries.run(pass, interruptions.hasLostTasks(pass.now()))
         .or(() -> errors.run(pass, interruptions.affectsCounters(pass.now())));
@@ -74,8 +80,8 @@ public final class StackCheck {
     return entries.awaited();
   }
 
-  /** Why the new versions cannot be judged now. */
-  public Optional<String> doubt(Instant now) {
+  /** Why the new versions cannot be checked now. */
+  public Optional<String> whyInconclusive(Instant now) {
     if (interruptions.hasLostTasks(now)) {
       return Optional.of("tasks of the stack were lost with their node");
     }

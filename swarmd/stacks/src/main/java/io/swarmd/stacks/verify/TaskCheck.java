@@ -53,7 +53,7 @@ final class TaskCheck {
     call.start(now, request, (result, at) -> {
       if (result instanceof CallResult.Succeeded(Optional<Served> served)) {
         remark = served.flatMap(expected::remark);
-        record(served.map(expected::judge).orElse(Finding.WORKS), now, at);
+        record(served.map(expected::evaluate).orElse(Finding.WORKS), now, at);
       } else {
         last = Optional.of(new Finding(Finding.Kind.UNKNOWN, "cannot be checked, as its node does not respond"));
       }
@@ -83,7 +83,7 @@ final class TaskCheck {
   }
 
   /** Its faults so far may have another cause, so they do not count towards a failure. */
-  void excuse() {
+  void ignoreErrors() {
     faults = Math.min(faults, 1);
     faultySince = Optional.empty();
     wrongSince = Optional.empty();

@@ -48,11 +48,11 @@ class ExpectationTest {
   @Test
   void undeclaredPortIsNeededOnlyIfNoneIsDeclared() {
     Expectation expected = expectation(OLD, routed("a.test:80"), Tolerance.NONE);
-    assertThat(expected.judge(responding(200))).isEqualTo(Finding.WORKS);
+    assertThat(expected.evaluate(responding(200))).isEqualTo(Finding.WORKS);
     assertThat(expected.remark(responding(200))).contains("no longer listens on port 9090");
 
     Baseline undeclared = Baseline.newBuilder().addAllPorts(OLD.getPortsList()).build();
-    assertThat(expectation(undeclared, ServiceSpec.newBuilder(), Tolerance.NONE).judge(responding(200)).problem())
+    assertThat(expectation(undeclared, ServiceSpec.newBuilder(), Tolerance.NONE).evaluate(responding(200)).problem())
         .isEqualTo("does not listen on port 9090, only on 80");
   }
 
@@ -78,7 +78,7 @@ class ExpectationTest {
     Baseline.Builder old = OLD.toBuilder();
     old.getResponsesBuilder(0).setStatus(before);
 
-    assertThat(expectation(old.build(), routed("a.test:80"), tolerance).judge(responding(after)).kind()).isEqualTo(kind);
+    assertThat(expectation(old.build(), routed("a.test:80"), tolerance).evaluate(responding(after)).kind()).isEqualTo(kind);
   }
 
   @Test
@@ -86,21 +86,21 @@ class ExpectationTest {
     Expectation expected =
         expectation(OLD.toBuilder().clearResponses().addRoutes("a.test").build(), routed("a.test:80"), Tolerance.NONE);
 
-    assertThat(expected.judge(responding(499))).isEqualTo(Finding.WORKS);
-    assertThat(expected.judge(responding(500)).problem()).isEqualTo("responds to a.test with status 500");
+    assertThat(expected.evaluate(responding(499))).isEqualTo(Finding.WORKS);
+    assertThat(expected.evaluate(responding(500)).problem()).isEqualTo("responds to a.test with status 500");
   }
 
   @Test
   void rollbackNeedsNoPortThatOnlyTheBadVersionHas() {
     Expectation expected = expectation(Baseline.newBuilder().addPorts(81).build(), routed("a.test:80"), Tolerance.ROLLBACK);
 
-    assertThat(expected.judge(new Served(Set.of(80), Map.of()))).isEqualTo(Finding.WORKS);
-    assertThat(expected.judge(new Served(Set.of(), Map.of())).problem()).isEqualTo("listens on no port");
+    assertThat(expected.evaluate(new Served(Set.of(80), Map.of()))).isEqualTo(Finding.WORKS);
+    assertThat(expected.evaluate(new Served(Set.of(), Map.of())).problem()).isEqualTo("listens on no port");
   }
 
   @Test
   void timeoutIsNeitherSuccessNorFault() {
-    Finding silent = expectation(OLD, routed("a.test:80"), Tolerance.NONE).judge(new Served(Set.of(80), Map.of()));
+    Finding silent = expectation(OLD, routed("a.test:80"), Tolerance.NONE).evaluate(new Served(Set.of(80), Map.of()));
 
     assertThat(silent.isFault()).isFalse();
     assertThat(silent.problem()).isEqualTo("does not respond to a.test");
