@@ -16,6 +16,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.swarmd.api.EndpointSpec;
 import io.swarmd.api.Mount;
+import io.swarmd.api.Task;
 import io.swarmd.model.reason.RunningMessage;
 import io.swarmd.model.route.Route;
 import io.swarmd.store.ControlLoop;
@@ -199,6 +200,11 @@ class LayeringTest {
       noClasses().that().resideInAnyPackage(USERS_OF_RULES)
           .should().callMethod(RunningMessage.class, "isDown")
           .because("TaskVerdict defines whether a task serves");
+
+  @ArchTest static final ArchRule onlyTheReadinessLoopOpensGates =
+      noClasses().that().resideOutsideOfPackage("io.swarmd.api..").and().doNotHaveSimpleName("ReadinessLoop")
+          .should().callMethod(Task.Builder.class, "clearGate")
+          .because("there is one readiness gate");
 
   @ArchTest static final ArchRule onlyTheTraitsFindThePortOfARoute =
       noClasses().that().resideInAnyPackage(USERS_OF_RULES)
