@@ -24,11 +24,12 @@ import org.slf4j.LoggerFactory;
 public final class ServingCheck {
 
   private static final Logger log = LoggerFactory.getLogger(ServingCheck.class);
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  /** The front page of a busy site takes seconds. Managers wait for 15 s. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(12);
 
   private ServingCheck() {}
 
-  /** Blocks for a few seconds at most. */
+  /** Blocks until the timeout at most. */
   public static ServingResult run(TaskAccess task, ServingProbe probe) {
     return task.listeningSockets().map(sockets -> run(sockets, probe, TIMEOUT)).orElse(ServingResult.getDefaultInstance());
   }

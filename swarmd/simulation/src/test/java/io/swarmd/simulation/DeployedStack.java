@@ -98,6 +98,8 @@ final class DeployedStack {
   boolean isProviderDown;
   /** Selects tasks of working programs that respond with errors all the same. */
   Predicate<Task> failsAlone = _ -> false;
+  /** Selects tasks that are too slow for a probe. */
+  Predicate<Task> timesOut = _ -> false;
   private final Map<String, Instant> startTimes = new HashMap<>();
   private Set<String> runningJobs = Set.of();
   private int submissions;
@@ -132,8 +134,8 @@ final class DeployedStack {
     }
     int port = program == Program.WRONG_PORT ? PORT + 1 : PORT;
     requests.forEach(_ -> requested.add(key(task.getServiceAnnotations())));
-    boolean speaksHttp = program != Program.FAST_CGI && program != Program.FAST_CGI_ERRORS;
-    return new Served(Set.of(port), requests.stream().filter(request -> speaksHttp && request.getPort() == port)
+    boolean responds = program != Program.FAST_CGI && program != Program.FAST_CGI_ERRORS && !timesOut.test(task);
+    return new Served(Set.of(port), requests.stream().filter(request -> responds && request.getPort() == port)
         .collect(Collectors.toMap(RouteRequest::getRoute, request -> status(task, request.getPath()))));
   }
 

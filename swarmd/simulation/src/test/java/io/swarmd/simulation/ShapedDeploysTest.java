@@ -167,6 +167,33 @@ class ShapedDeploysTest {
   }
 
   @Test
+  void siteThatIsSlowWhenTheDeployIsSubmittedIsCheckedAllTheSame() {
+    given(app(1, Program.FAST_CGI), web(1, Program.PROXY));
+
+    shop.timesOut = _ -> true;
+    shop.submit(shop.request(app(2, Program.FAST_CGI_ERRORS), web(1, Program.PROXY)));
+    shop.timesOut = _ -> false;
+
+    assertThat(shop.outcome().getRestored()).isTrue();
+  }
+
+  @Test
+  void routeThatNeverRespondsRejectsNoVersion() {
+    shop.timesOut = _ -> true;
+    given(web(1, Program.GOOD));
+
+    assertThat(shop.deploy(web(2, Program.GOOD)).getGood()).isTrue();
+  }
+
+  @Test
+  void timeoutsBetweenErrorsDoNotDelayTheRejection() {
+    given(web(1, Program.GOOD));
+    shop.timesOut = task -> Program.of(task.getSpec()) == Program.ERRORS && shop.swarm.environment.now().getEpochSecond() % 4 < 2;
+
+    assertThat(rejected(web(2, Program.ERRORS)).getFailure().getMessage()).endsWith("with status 500");
+  }
+
+  @Test
   void proxyMayFailWhileItsApplicationRestarts() {
     given(mounting(app(1, Program.FAST_CGI), "/srv/files"), web(1, Program.PROXY));
 

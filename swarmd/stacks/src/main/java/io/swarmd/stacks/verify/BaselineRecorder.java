@@ -4,6 +4,7 @@ import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.DeployStep.Baseline;
+import io.swarmd.api.v1.DeployStep.Response;
 import io.swarmd.api.v1.StackHistory;
 import io.swarmd.model.record.InternalResources;
 import io.swarmd.model.rollout.DeployLabels;
@@ -129,7 +130,7 @@ public final class BaselineRecorder extends Reconciler<String> {
   private void record(Baseline baseline, Task task, ServiceTraits version, Instant now) {
     String id = task.getServiceId();
     Instant startsBy = runningSince(task).plus(DeployLabels.timeout(version.spec()));
-    if (baseline.getResponsesCount() == 0 && now.isBefore(startsBy)) {
+    if (baseline.getResponsesList().stream().allMatch(Response::getUnanswered) && now.isBefore(startsBy)) {
       // It may still be starting.
       requests.remove(id);
       enqueueAt(id, startsBy);

@@ -62,7 +62,7 @@ public record Baselines(TaskProbes probes, RequestCounts counts, EventLoop loop)
         return CompletableFuture.completedFuture(Optional.empty());
       }
       Baseline.Builder baseline = ports(found.get(), version);
-      routes.forEach(route -> addBest(List.of(route), found.get(), baseline));
+      routes.forEach(route -> addRoute(route, found.get(), version, baseline));
       return withPortResponses(baseline, task, version, path).thenApply(Optional::of);
     });
   }
@@ -94,6 +94,16 @@ public record Baselines(TaskProbes probes, RequestCounts counts, EventLoop loop)
       found.ifPresent(served -> byPort.forEach(candidates -> addBest(candidates, served, baseline)));
       return baseline.build();
     });
+  }
+
+  /** A route speaks HTTP even if its task is too slow just now, so a server error of the next version still counts. */
+  private static void addRoute(Response route, Served served, ServiceTraits version, Baseline.Builder baseline) {
+    boolean listens = Requests.of(List.of(route), version).stream().anyMatch(sent -> served.ports().contains(sent.getPort()));
+    if (listens && !served.statuses().containsKey(Requests.key(route))) {
+      baseline.addResponses(route.toBuilder().setUnanswered(true));
+    } else {
+      addBest(List.of(route), served, baseline);
+    }
   }
 
   /** Adds the first request that the task has accepted. Without one, a client error still shows that it works. */

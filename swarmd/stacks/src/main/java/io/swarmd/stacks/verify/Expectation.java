@@ -117,7 +117,7 @@ public record Expectation(Set<Integer> ports, List<Response> responses, boolean 
     String key = Requests.key(expected);
     Integer status = served.statuses().get(key);
     if (status == null) {
-      return new Finding(Kind.UNKNOWN, "does not respond " + where(expected));
+      return expected.getUnanswered() ? Finding.WORKS : new Finding(Kind.UNKNOWN, "does not respond " + where(expected));
     }
     if (status < (isSuccess(expected) ? CLIENT_ERROR : SERVER_ERROR) || status == TOO_MANY_REQUESTS) {
       return Finding.WORKS;
@@ -143,9 +143,15 @@ public record Expectation(Set<Integer> ports, List<Response> responses, boolean 
     if (!ports.isEmpty() || needsAnyPort) {
       checks.add(ports.isEmpty() ? "listens on a port" : "listens on port " + list(ports));
     }
-    responses.forEach(response -> checks.add("responds " + where(response)
-        + (isSuccess(response) ? " without an error" : " without a server error")));
+    responses.forEach(response -> checks.add(describe(response)));
     return checks;
+  }
+
+  private static String describe(Response response) {
+    if (response.getUnanswered()) {
+      return "sends no server error " + where(response) + ", where the old version did not respond";
+    }
+    return "responds " + where(response) + (isSuccess(response) ? " without an error" : " without a server error");
   }
 
   private static String list(Set<Integer> ports) {

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+
 /** Probes one task repeatedly, and remembers since when it has worked or failed. */
 final class TaskCheck {
 
@@ -22,6 +23,7 @@ final class TaskCheck {
   private final Instant firstSeen;
   private Instant nextProbe;
   private Instant lastSent;
+  private Instant lastReceived;
   private Optional<Finding> last = Optional.empty();
   private Optional<String> remark = Optional.empty();
   private Optional<Instant> passingSince = Optional.empty();
@@ -37,6 +39,7 @@ final class TaskCheck {
     this.firstSeen = now;
     this.nextProbe = now;
     this.lastSent = now;
+    this.lastReceived = now;
   }
 
   /** An earlier leader has seen it work. */
@@ -63,8 +66,13 @@ final class TaskCheck {
 
   /** A busy node reports an exit late, so only a probe that was sent after the steady time confirms a task. */
   private void record(Finding finding, Instant sent, Instant received) {
+    if (finding.kind() == Finding.Kind.UNKNOWN && isLast(Finding.Kind.WRONG)) {
+      // A timeout between errors does not show that they have ended.
+      return;
+    }
     last = Optional.of(finding);
     lastSent = sent;
+    lastReceived = received;
     faults = finding.isFault() ? faults + 1 : 0;
     faultySince = since(finding.isFault(), faultySince, received);
     wrongSince = since(finding.kind() == Finding.Kind.WRONG, wrongSince, received);
@@ -121,9 +129,9 @@ final class TaskCheck {
     return last.filter(finding -> finding.kind() == kind).isPresent();
   }
 
-  /** Whether its last probe has passed, and was sent within this time. */
+  /** Whether its last probe has passed, and within this time. */
   boolean hasPassedWithin(Duration time, Instant now) {
-    return isLast(Finding.Kind.WORKS) && now.isBefore(lastSent.plus(time));
+    return isLast(Finding.Kind.WORKS) && now.isBefore(lastReceived.plus(time));
   }
 
   /** Empty if the last probe passed. */
