@@ -30,6 +30,8 @@ def parse_options():
                              "(default: both)")
     parser.add_argument("--count", type=int, default=50, help=f"number of deploys in {SERIES} (default: 50)")
     parser.add_argument("--minutes", type=int, default=10, help="duration of load and loss (default: 10)")
+    parser.add_argument("--slow-start", action="store_true",
+                        help="in faults, tasks have no health check and need 5 s to listen")
     parser.add_argument("--only", choices=("swarmd", "docker", "compose"), help="measure one side")
     parser.add_argument("--engine", type=Path, metavar="DIR", help="use the Docker Engine whose packages are unpacked in DIR")
     parser.add_argument("--swarmd", type=Path, metavar="DIR", default=ROOT, help="use another built checkout")
@@ -84,7 +86,7 @@ def measure_side(side, managers, options):
     if not names and not options.keep:
         return
     directory = Path(os.environ["OUTAGES_DIR"], f"{side}{managers}")
-    swarm = Swarm(directory, options.swarmd.resolve() / "bin/swarmd" if side == "swarmd" else None)
+    swarm = Swarm(directory, options.swarmd.resolve() / "bin/swarmd" if side == "swarmd" else None, options.slow_start)
     try:
         swarm.create(managers)
         if options.keep:

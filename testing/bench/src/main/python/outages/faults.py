@@ -5,6 +5,7 @@ import time
 from typing import Callable, NamedTuple
 
 from machine import wait_for
+from swarm import BACK
 
 
 class Fault(NamedTuple):
@@ -36,12 +37,12 @@ def disconnect_manager(machines):
 
 def crash_task(machines):
     worker = machines[1]
-    pid = worker.engine("inspect", "--format", "{{.State.Pid}}", *worker.containers("back"))
+    pid = worker.engine("inspect", "--format", "{{.State.Pid}}", *worker.containers(BACK))
     worker.shell(f"kill -KILL {pid}")
     crashed = time.monotonic()
-    wait_for("the container's exit", lambda: not worker.containers("back"), interval=0.1)
+    wait_for("the container's exit", lambda: not worker.containers(BACK), interval=0.1)
     try:
-        wait_for("the restart", lambda: worker.containers("back"), seconds=20, interval=0.2)
+        wait_for("the restart", lambda: worker.containers(BACK), seconds=20, interval=0.2)
     except TimeoutError:
         return "stays down"
     return f"back after {time.monotonic() - crashed:.1f} s"

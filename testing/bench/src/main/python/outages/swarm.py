@@ -1,13 +1,16 @@
 """Three machines that each run one task of `web`, which calls `back` by name, and one of `back`."""
 import io
+import json
 import tarfile
+import time
 from pathlib import Path
 
 import client
-from machine import Machine, wait_for
+from machine import Machine, run, wait_for
 
-SERVICES = ("back", "web")
-# Without it, a new task gets connections before it listens.
+BACK, WEB = SERVICES = ("shop_back", "shop_web")
+START_SECONDS = 5
+ROUTE = f"{client.HOST}:80 plain"
 HEALTH_CHECK = ("--health-cmd", "bash -c ': < /dev/tcp/127.0.0.1/80'", "--health-interval", "5s")
 
 
@@ -24,8 +27,9 @@ def image():
 
 
 class Swarm:
-    def __init__(self, directory, swarmd):
-        """Without the path of swarmd, the machines run Docker's swarm mode."""
+    def __init__(self, directory, swarmd, starts_slowly):
+        """Without the path of swarmd, the machines run Docker's swarm mode. Tasks that start slowly have no health check."""
+        self.starts_slowly = starts_slowly
         self.machines = [Machine(f"n{number}", f"10.77.0.{10 + number}", directory, swarmd) for number in (1, 2, 3)]
         self.ports = {"port": 8080, "route": 80} if swarmd else {"port": 8080}
         self.first = self.machines[0]
@@ -42,19 +46,33 @@ class Swarm:
         self._await_nodes()
         self.docker("network", "create", "-d", "overlay", "shop")
         if self.first.swarmd:
-            self._create_service("back", [], [])
-            self._create_service("web", ["-p", "8080:80", "--label", f"swarmd.route={client.HOST}:80 plain"], ["back"])
+            if self.starts_slowly:
+                self._deploy_stack()
+            else:
+                self._create_service(BACK, [], [])
+                self._create_service(WEB, ["-p", "8080:80", "--label", f"swarmd.route={ROUTE}"], [BACK])
             wait_for("the proxy service", lambda: self.docker(
                 "service", "update", "-d", "--constraint-rm", "node.role==manager", "swarmd-door"))
         else:
             # Docker's virtual IPs and routing mesh need IPVS, which not every kernel has.
-            self._create_service("back", ["--endpoint-mode", "dnsrr"], [])
-            self._create_service("web", ["--endpoint-mode", "dnsrr", "-p", "mode=host,published=8080,target=80"], ["back"])
+            self._create_service(BACK, ["--endpoint-mode", "dnsrr"], [])
+            self._create_service(WEB, ["--endpoint-mode", "dnsrr", "-p", "mode=host,published=8080,target=80"], [BACK])
 
     def _create_service(self, name, options, arguments):
+        start = ("--env", f"LISTEN_AFTER={START_SECONDS}") if self.starts_slowly else HEALTH_CHECK
         self.docker("service", "create", "-d", "--no-resolve-image", "--name", name, "--replicas", 3, "--network", "shop",
-                    "--mount", "type=bind,src=/usr,dst=/usr,readonly", *HEALTH_CHECK, *options,
+                    "--mount", "type=bind,src=/usr,dst=/usr,readonly", *start, *options,
                     "app", "/usr/bin/python3", "/app.py", *arguments)
+
+    def _deploy_stack(self):
+        """Only the services of a stack from swarmctl are verified."""
+        def service(*arguments):
+            return {"image": "app", "command": ["/usr/bin/python3", "/app.py", *arguments], "volumes": ["/usr:/usr:ro"],
+                    "environment": [f"LISTEN_AFTER={START_SECONDS}"], "deploy": {"replicas": 3}}
+        web = service(BACK) | {"ports": ["8080:80"], "deploy": {"replicas": 3, "labels": {"swarmd.route": ROUTE}}}
+        project = {"services": {"back": service(), "web": web}, "networks": {"default": {"name": "shop", "external": True}}}
+        run(self.first.swarmd.with_name("swarmctl"), "-s", self.first.directory / "control.sock", "stack", "deploy", "--wait",
+            "--resolve-image", "never", "-c", "-", "shop", input=json.dumps(project).encode())
 
     def _boot(self):
         for machine in self.machines:
@@ -78,6 +96,9 @@ class Swarm:
         for service in SERVICES:
             wait_for(f"one task of {service} on each node", lambda: self._spread(service))
             wait_for(f"healthy tasks of {service}", lambda: self._tasks(service, "{{.CurrentState}}").count("Running") == 3)
+        if self.starts_slowly:
+            # Responses do not show that every task listens, as swarmd avoids those that do not.
+            time.sleep(2 * START_SECONDS)
         wait_for("answers", lambda: not any(client.request(machine.address, port).error
                                             for machine in self.machines * 10 for port in self.ports.values()))
 
