@@ -132,6 +132,9 @@ public final class ReadinessLoop extends Reconciler<String> {
 
   /** The first one stays, as a task whose errors vary would otherwise be written each second. */
   private static Task withProblem(Task task, String problem) {
-    return ReadinessGate.isPending(task) ? task.toBuilder().setGate(task.getGate().toBuilder().setProblem(problem)).build() : task;
+    if (!ReadinessGate.isPending(task)) {
+      return task;
+    }
+    return task.toBuilder().setGate(task.getGate().toBuilder().setProblem(problem)).build();
   }
 }
