@@ -21,7 +21,6 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.control.AsyncCall;
 import io.swarmd.store.control.CallPolicy;
-import io.swarmd.store.control.CallResult;
 import io.swarmd.store.control.Reconciler;
 import io.swarmd.store.rules.ReadinessGate;
 import io.swarmd.store.rules.ServiceTraits;
@@ -118,13 +117,7 @@ public final class BaselineRecorder extends Reconciler<String> {
       request = new Request(task.getId(), digest, newCall(id, POLICY));
       requests.put(id, request);
     }
-    if (request.call().result().orElse(null) instanceof CallResult.Succeeded(Optional<Baseline> found)) {
-      return Optional.of(found.orElseGet(Baseline::getDefaultInstance));
-    }
-    if (request.call().isReady()) {
-      request.call().start(now, () -> nodes.of(task, version, version.spec()));
-    }
-    return Optional.empty();
+    return nodes.poll(request.call(), task, version, now);
   }
 
   private void record(Baseline baseline, Task task, ServiceTraits version, Instant now) {

@@ -10,10 +10,13 @@ import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.model.rollout.RequestCounts.Counts;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.stacks.revision.ServiceTasks;
+import io.swarmd.store.control.AsyncCall;
+import io.swarmd.store.control.CallResult;
 import io.swarmd.store.rules.ServiceTraits;
 import io.swarmd.store.stack.TaskProbes;
 import io.swarmd.store.stack.TaskProbes.Served;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -65,6 +68,17 @@ public record Baselines(TaskProbes probes, RequestCounts counts, EventLoop loop)
       routes.forEach(route -> addRoute(route, found.get(), version, baseline));
       return withPortResponses(baseline, task, version, path).thenApply(Optional::of);
     });
+  }
+
+  /** For a control loop: starts the call if it is due, and is empty until it has succeeded. */
+  Optional<Baseline> poll(AsyncCall<Optional<Baseline>> call, Task task, ServiceTraits version, Instant now) {
+    if (call.result().orElse(null) instanceof CallResult.Succeeded(Optional<Baseline> found)) {
+      return Optional.of(found.orElseGet(Baseline::getDefaultInstance));
+    }
+    if (call.isReady()) {
+      call.start(now, () -> of(task, version, version.spec()));
+    }
+    return Optional.empty();
   }
 
   private CompletableFuture<Optional<Served>> ask(Task task, List<Response> requests, ServiceTraits version,

@@ -15,7 +15,6 @@ import io.swarmd.stacks.revision.Specs;
 import io.swarmd.stacks.verify.Expectation.Tolerance;
 import io.swarmd.store.Table;
 import io.swarmd.store.control.AsyncCall;
-import io.swarmd.store.control.CallResult;
 import io.swarmd.store.rules.ServiceTraits;
 import io.swarmd.store.stack.StoredStacks;
 import java.time.Instant;
@@ -75,13 +74,6 @@ final class GateBaselines {
   }
 
   private Optional<Baseline> ask(Task peer, ServiceTraits version, Instant now) {
-    AsyncCall<Optional<Baseline>> call = calls.computeIfAbsent(peer.getId(), _ -> newCall.get());
-    if (call.result().orElse(null) instanceof CallResult.Succeeded(Optional<Baseline> found)) {
-      return Optional.of(found.orElseGet(Baseline::getDefaultInstance));
-    }
-    if (call.isReady()) {
-      call.start(now, () -> nodes.of(peer, version, version.spec()));
-    }
-    return Optional.empty();
+    return nodes.poll(calls.computeIfAbsent(peer.getId(), _ -> newCall.get()), peer, version, now);
   }
 }
