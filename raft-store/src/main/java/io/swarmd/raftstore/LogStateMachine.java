@@ -117,7 +117,7 @@ final class LogStateMachine extends BaseStateMachine {
   private Message apply(LogEntryProto logEntry, Object context) throws IOException {
     long term = logEntry.getTerm();
     long index = logEntry.getIndex();
-    mark.acknowledging(term, index, this::synced);
+    mark.acknowledging(Math.min(term, termFile.getMetadata().getTerm()), index, this::synced);
     if (index <= keeper.applied().index()) {
       return Message.EMPTY;
     }

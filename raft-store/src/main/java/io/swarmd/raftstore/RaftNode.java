@@ -56,6 +56,8 @@ import org.slf4j.LoggerFactory;
  */
 final class RaftNode implements Incoming.Host, Outgoing.Host {
 
+  private static final String TERM_NOT_STORED = "this manager cannot store the Raft term";
+
   private static final Logger log = LoggerFactory.getLogger(RaftNode.class);
 
   private final RaftSettings settings;
@@ -278,7 +280,7 @@ final class RaftNode implements Incoming.Host, Outgoing.Host {
       throw Status.UNAVAILABLE.withDescription("this manager's disk does not complete writes").asException();
     }
     if (termFile.hasFailed()) {
-      throw Status.UNAVAILABLE.withDescription("this manager cannot store the Raft term").asException();
+      throw Status.UNAVAILABLE.withDescription(TERM_NOT_STORED).asException();
     }
     if (now != null && !now.comparison().accepts(peer)) {
       throw Status.FAILED_PRECONDITION.withDescription("the states of these managers differ").asException();
@@ -372,6 +374,10 @@ final class RaftNode implements Incoming.Host, Outgoing.Host {
 
   /** A manager that cannot record what it acknowledges must not answer. */
   private void updateMark(MarkUpdate update) throws IOException {
+    if (termFile.hasFailed()) {
+      // The request was admitted before the failure, and Ratis has answered it in a term that is not on disk.
+      throw new IOException(TERM_NOT_STORED);
+    }
     try {
       update.run();
     } catch (IOException refused) {

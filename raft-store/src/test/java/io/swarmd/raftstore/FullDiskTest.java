@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.swarmd.raftstore.inspection.DurableMark;
 import io.swarmd.raftstore.recovery.GroupRecord;
 import io.swarmd.raftstore.recovery.GroupRecordGuard;
+import io.swarmd.raftstore.recovery.TermFile;
 import io.swarmd.raftstore.transport.PeerId;
 import io.swarmd.testtools.Tools;
 import java.io.IOException;
@@ -22,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.util.AtomicFileOutputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -107,6 +110,10 @@ class FullDiskTest {
         followers.stream().filter(node -> node.store.leadsIn != 0).forEach(node -> node.raft.stepDown());
         return followers.stream().anyMatch(node -> node.store.failure != null);
       });
+      TestNode failed = followers.stream().filter(node -> node.store.failure != null).findFirst().orElseThrow();
+      if (failed.store.failure.getMessage().contains("the Raft term")) {
+        assertRefusesAnAdmittedRequest(failed);
+      }
       TestNode.closeAll(followers);
 
       for (TestNode follower : followers) {
@@ -139,6 +146,24 @@ class FullDiskTest {
   }
 
   @Test
+  void unacknowledgedEntriesOfAnUnstoredTermLeadToALaterTerm() throws Exception {
+    try (TestCluster cluster = new TestCluster(disk.resolve("managers")).start(1)) {
+      cluster.put("before", "1");
+      TestNode manager = cluster.leader();
+      long term = manager.store.leadsIn;
+      manager.close();
+      new TermFile(current(manager)).write(term - 1);
+      Files.delete(manager.directory.resolve("durable"));
+      DurableMark.create(manager.directory.resolve("durable"));
+
+      restart(cluster, cluster.nodes);
+
+      assertThat(cluster.leader().store.leadsIn).isGreaterThan(term + 1000);
+      assertThat(cluster.leader().store.values()).containsEntry("before", "1");
+    }
+  }
+
+  @Test
   void aFailedWriteOfTheMembersIsUndoneAndReported() throws Exception {
     GroupRecord members = new GroupRecord(Files.createDirectories(disk.resolve("current")));
     members.found(new PeerId(1, "node"), "192.0.2.1:2377", 1, 1);
@@ -155,6 +180,12 @@ class FullDiskTest {
     assertThatThrownBy(() -> guard.confirm(next)).hasMessageContaining("no space left on device");
 
     assertThat(members.readIfIntact()).contains(before);
+  }
+
+  private static void assertRefusesAnAdmittedRequest(TestNode node) throws Exception {
+    long unstored = new TermFile(current(node)).read() + 1;
+    AppendEntriesReplyProto reply = AppendEntriesReplyProto.newBuilder().setTerm(unstored).build();
+    assertThatThrownBy(() -> node.raftNode().acknowledging(reply)).hasMessage("this manager cannot store the Raft term");
   }
 
   private static Path current(TestNode node) {

@@ -3,7 +3,6 @@ package io.swarmd.raftstore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -36,7 +35,7 @@ class RatisThreadsTest {
       Thread.ofPlatform().group(program).start(start);
       TestNode node = start.get().leader();
       ThreadGroup ratis = groupOfLeadersThread();
-      RunningNode running = running(node);
+      RunningNode running = node.raftNode().running().orElseThrow();
       Runnable read = () -> running.division().getRaftLog().getLastEntryTermIndex();
       node.close();
       assertThatThrownBy(read::run).hasMessageContaining("CLOSED");
@@ -72,11 +71,5 @@ class RatisThreadsTest {
     program.enumerate(threads);
     return Arrays.stream(threads).filter(Objects::nonNull).filter(thread -> thread.getName().contains("LeaderStateImpl"))
         .findFirst().orElseThrow().getThreadGroup();
-  }
-
-  private static RunningNode running(TestNode node) throws ReflectiveOperationException {
-    Field field = node.raft.group().getClass().getDeclaredField("node");
-    field.setAccessible(true);
-    return ((RaftNode) field.get(node.raft.group())).running().orElseThrow();
   }
 }

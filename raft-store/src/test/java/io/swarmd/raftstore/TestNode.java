@@ -15,6 +15,7 @@ import io.swarmd.raftstore.state.FileTrees;
 import io.swarmd.testtools.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -112,6 +113,12 @@ final class TestNode implements AutoCloseable {
     raft.services().forEach(builder::addService);
     server = builder.build().start();
     return this;
+  }
+
+  RaftNode raftNode() throws ReflectiveOperationException {
+    Field field = raft.group().getClass().getDeclaredField("node");
+    field.setAccessible(true);
+    return (RaftNode) field.get(raft.group());
   }
 
   private synchronized ManagedChannel channel(String peer, String address) {

@@ -73,7 +73,7 @@ public final class MetadataInspection {
    */
   private void replaceEmptyFiles(boolean used) throws IOException {
     if (isEmpty(metadata)) {
-      long term = used ? Math.max(mark.term(), contents.lastTerm()) + SKIPPED_TERMS : 0;
+      long term = used ? skippedTerm() : 0;
       new TermFile(metadata.getParent()).write(term);
       log.warn("{} was left empty by a full disk: continuing in term {}; no write is lost", metadata, term);
     }
@@ -81,6 +81,10 @@ public final class MetadataInspection {
       Files.delete(members);
       log.warn("{} was left empty by a full disk: the members are taken from the Raft log", members);
     }
+  }
+
+  private long skippedTerm() {
+    return Math.max(mark.term(), contents.lastTerm()) + SKIPPED_TERMS;
   }
 
   private static boolean isEmpty(Path file) throws IOException {
@@ -108,9 +112,13 @@ public final class MetadataInspection {
     } catch (IllegalArgumentException unreadable) {
       throw new DamagedState(metadata, "it lacks term and vote", unreadable);
     }
-    long reached = Math.max(mark.term(), contents.lastTerm());
-    if (term < reached) {
-      throw new DamagedState(metadata, "it says term " + term + ", but this manager has been in term " + reached);
+    if (term < mark.term()) {
+      throw new DamagedState(metadata, "it says term " + term + ", but this manager has been in term " + mark.term());
+    }
+    if (term < contents.lastTerm()) {
+      // Ratis appends entries that were already on their way when it failed to store their term. None was acknowledged.
+      new TermFile(metadata.getParent()).write(skippedTerm());
+      log.warn("{} is older than the Raft log: continuing in term {}; no write is lost", metadata, skippedTerm());
     }
   }
 
