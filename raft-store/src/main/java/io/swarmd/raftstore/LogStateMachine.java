@@ -117,7 +117,8 @@ final class LogStateMachine extends BaseStateMachine {
   private Message apply(LogEntryProto logEntry, Object context) throws IOException {
     long term = logEntry.getTerm();
     long index = logEntry.getIndex();
-    mark.acknowledging(Math.min(term, termFile.getMetadata().getTerm()), index, this::synced);
+    // The mark must not name a term that the term file lacks.
+    mark.acknowledging(termFile.hasFailed() ? mark.mark().term() : term, index, this::synced);
     if (index <= keeper.applied().index()) {
       return Message.EMPTY;
     }
