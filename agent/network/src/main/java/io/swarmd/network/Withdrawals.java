@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -184,7 +185,12 @@ final class Withdrawals {
   private boolean isKeptForClients(OpenTask open) {
     Long deadline = keptUntil.get(open.task().getId());
     return deadline != null && isBefore(deadline) && hasReplacement(open)
-        && inspect(open, namespace -> !namespace.clients().isEmpty());
+        && inspect(open, namespace -> hasLastingClient(namespace.clients(), addresses(open, endpoint -> !endpoint.getDoor())));
+  }
+
+  /** Another task would send its next requests over a pooled connection, and so keep using the old version. */
+  private static boolean hasLastingClient(List<ClientConnection> clients, Set<IpAddress> tasks) {
+    return clients.stream().anyMatch(client -> !tasks.contains(client.peer()) || client.hasLongRequestInFlight());
   }
 
   /** A proxy finishes its own requests after the stop signal. */
@@ -200,9 +206,12 @@ final class Withdrawals {
 
   /** A proxy on a lost node will never close its connections. */
   private Set<IpAddress> proxies(OpenTask task) {
-    return RequiredNetworks.overlayIds(task.task()).stream()
-        .flatMap(id -> state.members(id).endpoints().values().stream()).filter(NetworkEndpoint::getDoor)
-        .filter(proxy -> state.isReady(proxy.getNodeId())).flatMap(proxy -> proxy.getAddressesList().stream())
+    return addresses(task, endpoint -> endpoint.getDoor() && state.isReady(endpoint.getNodeId()));
+  }
+
+  private Set<IpAddress> addresses(OpenTask task, Predicate<NetworkEndpoint> selected) {
+    return RequiredNetworks.overlayIds(task.task()).stream().flatMap(id -> state.members(id).endpoints().values().stream())
+        .filter(selected).flatMap(endpoint -> endpoint.getAddressesList().stream())
         .flatMap(address -> Subnet.parseAddress(address).stream()).collect(Collectors.toSet());
   }
 

@@ -143,7 +143,11 @@ class WithdrawalsTest {
   }
 
   private static ClientConnection client(long receivedMillis, long sentMillis) {
-    return new ClientConnection(
+    return client("198.51.100.1", receivedMillis, sentMillis);
+  }
+
+  private static ClientConnection client(String address, long receivedMillis, long sentMillis) {
+    return new ClientConnection(ip(address),
         Optional.of(Duration.ofMillis(receivedMillis)), Optional.of(Duration.ofMillis(sentMillis)), false);
   }
 
@@ -164,12 +168,30 @@ class WithdrawalsTest {
     assertWaitsHalfASecond(cluster.share(8080, "other").state());
   }
 
-  @Test
-  void supersededTaskKeepsItsClientsForAMinuteAfterTheSwitch() {
+  private ClusterNetworks supersede() {
     ClusterNetworks state = cluster.task(7, "web", "other", 6, true).state();
     NetworksMessage.Builder kept = NetworksMessage.newBuilder();
     kept.addChangesBuilder().setEndpoint(state.members("net7").endpoints().get("task5").toBuilder().setSuperseded(true));
     withdrawals.trackSwitches(List.of(task()), state.after(kept.build()));
+    return state;
+  }
+
+  @Test
+  void supersededTaskIsKeptForTheUploadOfAnotherTaskButNotForItsPool() {
+    namespace.setClients(client("10.0.7.9", 10, 5000));
+    CompletableFuture<Void> withdrawn = withdraw(supersede());
+    environment.runFor(Duration.ofSeconds(30));
+    assertThat(withdrawn).isNotDone();
+
+    namespace.setClients(client("10.0.7.9", 20, 10));
+    environment.runFor(Duration.ofSeconds(1));
+
+    assertThat(withdrawn).isDone();
+  }
+
+  @Test
+  void supersededTaskKeepsItsClientsForAMinuteAfterTheSwitch() {
+    ClusterNetworks state = supersede();
     namespace.setClients(client(20, 10));
     environment.runFor(Duration.ofSeconds(5));
     CompletableFuture<Void> withdrawn = withdraw(state);

@@ -33,9 +33,11 @@ public record ListeningSockets(NetworkNamespace namespace, List<InetSocketAddres
   public static final ListeningSockets NONE = new ListeningSockets(new NetworkNamespace(Path.of("/proc/self/ns/net")), List.of());
 
   private static final int ADDRESS_COLUMN = 1;
+  private static final int PEER_COLUMN = 2;
   private static final int STATE_COLUMN = 3;
   private static final int INODE_COLUMN = 9;
   private static final String LISTEN = "0A";
+  private static final String ESTABLISHED = "01";
 
   /** All sockets in the network namespace of a process; empty if they cannot be read. */
   public static Optional<ListeningSockets> ofNamespace(long pid) {
@@ -112,6 +114,23 @@ public record ListeningSockets(NetworkNamespace namespace, List<InetSocketAddres
 
   public List<Integer> ports() {
     return addresses.stream().map(InetSocketAddress::getPort).distinct().sorted().toList();
+  }
+
+  /** The addresses that are connected to one of its ports. Empty if the task has exited. */
+  List<String> clients() {
+    List<Integer> ports = ports();
+    Path process = namespace.file().getParent().getParent();
+    Set<String> clients = new HashSet<>();
+    for (String table : List.of("net/tcp", "net/tcp6")) {
+      try (Stream<String> lines = Files.lines(process.resolve(table))) {
+        lines.skip(1).map(line -> line.strip().split(" +")).filter(columns -> columns[STATE_COLUMN].equals(ESTABLISHED))
+            .filter(columns -> ports.contains(address(columns[ADDRESS_COLUMN]).getPort()))
+            .forEach(columns -> clients.add(address(columns[PEER_COLUMN]).getAddress().getHostAddress()));
+      } catch (IOException | UncheckedIOException exitedOrWithoutIpv6) {
+        // That table has no connection then.
+      }
+    }
+    return List.copyOf(clients);
   }
 
   /** Empty if the task does not listen on the port. */

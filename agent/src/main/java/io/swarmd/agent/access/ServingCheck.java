@@ -8,6 +8,7 @@ import io.swarmd.http.Closeables;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -49,6 +50,9 @@ public final class ServingCheck {
       return ServingResult.newBuilder().setKnown(Files.notExists(sockets.namespace().file())).build();
     }
     ServingResult.Builder result = ServingResult.newBuilder().setKnown(true).addAllPorts(sockets.ports());
+    if (probe.getRequestsCount() == 0) {
+      result.addAllClients(sockets.clients());
+    }
     responses.forEach((key, pending) -> pending.join().ifPresent(response -> {
       result.putStatuses(key, response.status());
       if (!response.body().isEmpty()) {
@@ -66,7 +70,8 @@ public final class ServingCheck {
       try {
         socket.connect(listener.getAddress().isAnyLocalAddress()
             ? new InetSocketAddress(ownAddress(socket, request.getAddressesList()), listener.getPort()) : listener);
-        response.complete(Optional.of(new StatusRequest(request, socket.socket()).send()));
+        Socket connection = request.getTls() ? ProbeTls.handshake(socket.socket(), request.getHost()) : socket.socket();
+        response.complete(Optional.of(new StatusRequest(request, connection).send()));
       } catch (IOException | RuntimeException failure) {
         log.debug("no response for {}", request.getRoute(), failure);
         response.complete(Optional.empty());

@@ -84,6 +84,17 @@ class ServingCheckTest {
   }
 
   @Test
+  void listsClientsOnlyWithoutRequests() throws IOException {
+    try (ServerSocket server = new ServerSocket(0);
+        Socket _ = new Socket("127.0.0.1", server.getLocalPort(), InetAddress.ofLiteral("127.0.0.9"), 0)) {
+      ListeningSockets sockets = ListeningSockets.ofProcesses(PID, Set.of(PID)).orElseThrow();
+
+      assertThat(ServingCheck.run(sockets, ServingProbe.getDefaultInstance(), LONG).getClientsList()).contains("127.0.0.9");
+      assertThat(check(1, false, LONG).getClientsList()).isEmpty();
+    }
+  }
+
+  @Test
   void aSilentServerHasNoStatus() throws IOException {
     try (ServerSocket server = new ServerSocket(0)) {
       ServingResult result = check(server.getLocalPort(), false, Duration.ofMillis(50));

@@ -26,14 +26,15 @@ public record NodeTaskProbes(NodeRpc rpc, Supplier<StoreView> views) implements 
 
   @Override
   public CompletableFuture<Optional<Served>> probe(Task task, List<RouteRequest> requests) {
-    if (views.get().get(Table.NODE, task.getNodeId()).filter(node -> !Release.SIXTH.isKnownTo(node.getDescription()))
-        .isPresent()) {
+    Release needed = requests.stream().anyMatch(RouteRequest::getTls) ? Release.SEVENTH : Release.SIXTH;
+    if (views.get().get(Table.NODE, task.getNodeId()).filter(node -> !needed.isKnownTo(node.getDescription())).isPresent()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     OpenConnection request = OpenConnection.newBuilder().setTaskId(task.getId()).setServing(addressed(requests, task)).build();
     return rpc.call(request, TIMEOUT).thenApply(response -> Optional.of(NodeRpc.parse(ServingResult.parser(), response))
         .filter(ServingResult::getKnown)
-        .map(result -> new Served(Set.copyOf(result.getPortsList()), result.getStatusesMap(), result.getBodiesMap())));
+        .map(result -> new Served(Set.copyOf(result.getPortsList()), result.getStatusesMap(), result.getBodiesMap(),
+            Set.copyOf(result.getClientsList()))));
   }
 
   static ServingProbe addressed(List<RouteRequest> requests, Task task) {

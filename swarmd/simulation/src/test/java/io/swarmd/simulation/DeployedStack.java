@@ -65,7 +65,11 @@ final class DeployedStack {
     /** These two speak no HTTP. */
     FAST_CGI, FAST_CGI_ERRORS,
     /** Passes requests to the service "app". */
-    PROXY;
+    PROXY,
+    /** The same over one connection, for as long as its task runs. */
+    POOLING_PROXY,
+    /** These two respond to plain HTTP with 400. */
+    HTTPS, HTTPS_ERRORS;
 
     static Program of(TaskSpec task) {
       return valueOf(task.getContainer().getImage().replaceAll(".*-", ""));
@@ -102,6 +106,7 @@ final class DeployedStack {
   Predicate<Task> timesOut = _ -> false;
   private final Map<String, Instant> startTimes = new HashMap<>();
   private Set<String> runningJobs = Set.of();
+  private Optional<Task> pooled = Optional.empty();
   private int submissions;
 
   DeployedStack(long seed, int managers) {
@@ -134,9 +139,22 @@ final class DeployedStack {
     }
     int port = program == Program.WRONG_PORT ? PORT + 1 : PORT;
     requests.forEach(_ -> requested.add(key(task.getServiceAnnotations())));
+    boolean isHttps = program == Program.HTTPS || program == Program.HTTPS_ERRORS;
     boolean responds = program != Program.FAST_CGI && program != Program.FAST_CGI_ERRORS && !timesOut.test(task);
     return new Served(Set.of(port), requests.stream().filter(request -> responds && request.getPort() == port)
-        .collect(Collectors.toMap(RouteRequest::getRoute, request -> status(task, request.getPath()))));
+        .filter(request -> isHttps || !request.getTls()).collect(Collectors.toMap(RouteRequest::getRoute,
+            request -> isHttps && !request.getTls() ? 400 : status(task, request.getPath()))), Map.of(), clients(task));
+  }
+
+  private Set<String> clients(Task task) {
+    return pooled.filter(app -> app.getId().equals(task.getId())).flatMap(_ -> serving("web")).stream()
+        .flatMap(web -> web.getNetworksList().stream()).flatMap(network -> network.getAddressesList().stream())
+        .map(address -> address.replaceFirst("/.*", "")).collect(Collectors.toSet());
+  }
+
+  private Optional<Task> pooledApp() {
+    pooled = pooled.filter(this::runs).or(() -> serving("app").filter(this::runs));
+    return pooled;
   }
 
   private boolean isYoung(Task task) {
@@ -146,7 +164,8 @@ final class DeployedStack {
   int status(Task task, String path) {
     return switch (Program.of(task.getSpec())) {
       case PROXY -> serving("app").filter(this::runs).map(app -> status(app, path)).orElse(502);
-      case ERRORS, FAST_CGI_ERRORS -> 500;
+      case POOLING_PROXY -> pooledApp().map(app -> status(app, path)).orElse(502);
+      case ERRORS, FAST_CGI_ERRORS, HTTPS_ERRORS -> 500;
       case WRONG_HOST -> 400;
       case LOADING -> isYoung(task) ? 503 : 200;
       case BROKEN_CART -> path.equals("/cart") ? 500 : 200;

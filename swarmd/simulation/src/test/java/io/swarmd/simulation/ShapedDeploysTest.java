@@ -7,16 +7,22 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.UpdateConfig;
 import io.swarmd.api.v1.ApplyStackRequest;
+import io.swarmd.api.v1.ApplyStackResponse;
 import io.swarmd.api.v1.DeployStep;
+import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.FailedPage;
+import io.swarmd.api.v1.RollBackStackRequest;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.api.v1.StackRevision.State;
 import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.model.rollout.RequestCounts.Counts;
+import io.swarmd.model.route.ProxySecrets;
+import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.stack.RevisionText;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.simulation.DeployedStack.Program;
+import io.swarmd.store.Table;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -152,6 +158,61 @@ class ShapedDeploysTest {
         .isEqualTo("since the new version of service shop_app has traffic, shop_web responds to shop.test with status 500");
     assertThat(shop.outages.get("web")).isLessThan(20);
     given(app(3, Program.FAST_CGI), web(proxyVersion, Program.PROXY, dependencies));
+  }
+
+  @Test
+  void versionBehindPooledConnectionsIsWatchedOnceItHasRequests() {
+    given(app(1, Program.GOOD), web(1, Program.POOLING_PROXY, "app"));
+    request("/cart", 10);
+
+    switchTo(app(2, Program.BROKEN_CART), web(1, Program.POOLING_PROXY, "app"));
+    for (int second = 0; second < 120 && shop.newest().getState() == State.WATCHING; second++) {
+      request("/cart", 5);
+      shop.advance(1);
+    }
+
+    assertThat(shop.outcome().getRestored()).isTrue();
+    assertThat(shop.running()).containsExactly("app:1", "web:1");
+  }
+
+  @Test
+  void rollbackBehindPooledConnectionsTakesEffectAtOnce() {
+    given(app(1, Program.GOOD), web(1, Program.POOLING_PROXY, "app"));
+    given(app(2, Program.BROKEN_CART), web(1, Program.POOLING_PROXY, "app"));
+
+    shop.<ApplyStackResponse>call((api, observer) ->
+        api.rollBackStack(RollBackStackRequest.newBuilder().setStack(DeployedStack.NAME).build(), observer));
+    shop.await(() -> shop.newest().getState() == State.WATCHING);
+    shop.advance(8);
+
+    assertThat(shop.status(shop.serving("web").orElseThrow(), "/cart")).isEqualTo(200);
+    assertThat(shop.outcome().getGood()).isTrue();
+  }
+
+  @Test
+  void httpsServerIsCheckedOverTls() {
+    given(published(1, Program.HTTPS));
+
+    assertThat(rejected(published(2, Program.HTTPS_ERRORS)).getFailure().getMessage()).contains("(HTTPS, Host: ")
+        .endsWith("with status 500");
+    assertThat(shop.deploy(published(3, Program.GOOD)).getFailure().getMessage()).contains("does not respond on port");
+    given(published(4, Program.HTTPS));
+    assertThat(shop.outages).isEmpty();
+  }
+
+  @Test
+  void wrongPortInTraefiksLabelsIsRejected() {
+    var _ = shop.swarm.cluster.leader().orElseThrow().store().orElseThrow().update(tx -> tx.create(Table.SECRET,
+        InternalSecrets.with(ProxySecrets.SETTINGS, DoorSettings.newBuilder().setTraefikLabels(true).build(), Optional.empty())));
+    ServiceSpec.Builder app = labelled(app(1, Program.GOOD), "traefik.enable", "true");
+    labelled(app, "traefik.http.routers.app.rule", "Host(`shop.test`)");
+    String portLabel = "traefik.http.services.app.loadbalancer.server.port";
+    given(labelled(app, portLabel, Integer.toString(DeployedStack.PORT)));
+
+    StackRevision revision = shop.deploy(labelled(app, portLabel, "9999"));
+
+    assertThat(revision.getRestored()).isTrue();
+    assertThat(revision.getFailure().getMessage()).contains("9999");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.swarmd.network.kernel;
 
+import io.swarmd.model.address.IpAddress;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -10,7 +11,8 @@ import java.util.Optional;
  * @param sinceSent empty if the program has sent no data
  * @param hasQueuedData whether the client has yet to acknowledge some of it
  */
-public record ClientConnection(Optional<Duration> sinceReceived, Optional<Duration> sinceSent, boolean hasQueuedData) {
+public record ClientConnection(IpAddress peer, Optional<Duration> sinceReceived, Optional<Duration> sinceSent,
+    boolean hasQueuedData) {
 
   /** A connection without data for this long is taken to be in a client's pool. */
   public static final Duration IDLE_TIME = Duration.ofSeconds(2);
@@ -24,5 +26,14 @@ public record ClientConnection(Optional<Duration> sinceReceived, Optional<Durati
     Duration responseTime = sinceReceived.get().minus(sinceSent.get());
     boolean isSending = hasQueuedData || sinceSent.get().compareTo(IDLE_TIME) < 0;
     return responseTime.isNegative() || (isSending && responseTime.compareTo(MIN_STREAM_TIME) > 0);
+  }
+
+  /** Whether that request is an upload, a download or a slow one, and not just the latest of many. */
+  public boolean hasLongRequestInFlight() {
+    return hasRequestInFlight() && (isQuiet(sinceReceived) || isQuiet(sinceSent));
+  }
+
+  private static boolean isQuiet(Optional<Duration> sinceData) {
+    return sinceData.filter(time -> time.compareTo(IDLE_TIME) < 0).isEmpty();
   }
 }

@@ -20,11 +20,12 @@ public interface TaskProbes {
    * @param ports the TCP ports on which it listens, except those that only the task itself can reach
    * @param statuses by the key of a request, its HTTP status; absent if the task sent no response in time
    * @param bodies by the same key, the start of an error page
+   * @param clients the addresses that are connected to these ports; only for a probe without requests
    */
-  record Served(Set<Integer> ports, Map<String, Integer> statuses, Map<String, String> bodies) {
+  record Served(Set<Integer> ports, Map<String, Integer> statuses, Map<String, String> bodies, Set<String> clients) {
 
     public Served(Set<Integer> ports, Map<String, Integer> statuses) {
-      this(ports, statuses, Map.of());
+      this(ports, statuses, Map.of(), Set.of());
     }
   }
 

@@ -79,7 +79,7 @@ final class Applying implements Phase {
       }
     }
     return check.ofClients(pass).flatMap(failure -> fail(revision, failure)).or(() -> recordWarnings(revision))
-        .or(() -> revision.getState() == State.WATCHING ? watch(stack, revision, now) : advance(stack, pass));
+        .or(() -> revision.getState() == State.WATCHING ? watch(stack, pass) : advance(stack, pass));
   }
 
   private Optional<Consumer<StackEditor>> recordWarnings(StackRevision revision) {
@@ -204,8 +204,15 @@ final class Applying implements Phase {
   }
 
   /** The watch starts again whenever errors would prove nothing. A version that it cannot check is not good. */
-  private Optional<Consumer<StackEditor>> watch(StackView stack, StackRevision revision, Instant now) {
-    Optional<String> obstacle = check.whyInconclusive(now);
+  private Optional<Consumer<StackEditor>> watch(StackView stack, Pass pass) {
+    StackRevision revision = pass.revision();
+    Instant now = pass.now();
+    Optional<DeployStep> pooled = check.withPooledConnections(pass);
+    if (pooled.isPresent()) {
+      watchEnd = now.plus(WATCH);
+      return Optional.of(editor -> editor.view().service(pooled.get().getName()).ifPresent(editor::removeOldTasks));
+    }
+    Optional<String> obstacle = check.whyInconclusive(pass);
     if (isVerified(revision) && (watchStart.isEmpty() || obstacle.isPresent())) {
       watchEnd = now.plus(WATCH);
     }

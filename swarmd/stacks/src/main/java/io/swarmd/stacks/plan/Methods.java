@@ -8,6 +8,7 @@ import io.swarmd.api.v1.DeployStep.Action;
 import io.swarmd.api.v1.DeployStep.Baseline;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.model.rollout.DeployLabels;
+import io.swarmd.model.route.Route;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.stack.StackRecord;
 import io.swarmd.model.storage.VolumeWriter;
@@ -175,6 +176,8 @@ final class Methods {
       checks.add("nothing else is known");
     } else if (expected.responses().isEmpty() && !HealthChecks.isDefinedIn(next.spec())) {
       checks.add("no response of it was checked");
+    } else if (next.routes().stream().anyMatch(Route::h2c) && !HealthChecks.isDefinedIn(next.spec())) {
+      checks.add("no gRPC call was checked");
     }
     return checks;
   }

@@ -107,6 +107,13 @@ public final class ServiceTasks {
         .filter(task -> !SlotVersions.isNewest(service, Slot.of(task), task.getTaskSet())).min(TaskTime.FIRST_MADE_FIRST);
   }
 
+  /** All tasks of earlier versions that still run, also while they are being stopped. */
+  public List<Task> runningOldTasks() {
+    return all().stream().filter(task -> task.getStatus().getState() == TaskState.RUNNING && !TaskStates.lost(task))
+        .filter(task -> TaskRole.of(service, task) == TaskRole.DROPPED
+            || !SlotVersions.isNewest(service, Slot.of(task), task.getTaskSet())).toList();
+  }
+
   /** Those of the current spec or job run, also ended ones. */
   public List<Task> current() {
     return current.get();

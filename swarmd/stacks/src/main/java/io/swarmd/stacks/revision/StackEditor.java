@@ -123,8 +123,11 @@ public final class StackEditor {
 
   /** Removes the old tasks that stayed for a switch back. */
   public void removeOldTasks() {
-    overlapping().stream().filter(service -> !service.getRollout().hasTrial())
-        .forEach(service -> tx.update(Table.SERVICE, RolloutTransitions.ended(service.toBuilder()).build()));
+    overlapping().stream().filter(service -> !service.getRollout().hasTrial()).forEach(this::removeOldTasks);
+  }
+
+  public void removeOldTasks(Service service) {
+    tx.update(Table.SERVICE, RolloutTransitions.ended(service.toBuilder()).build());
   }
 
   /** Leaves only the old tasks of an overlapping service. It needs no rights, as they still run. */

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,7 @@ public record Baselines(TaskProbes probes, RequestCounts counts, EventLoop loop)
 
   /** Linux assigns these to programs that ask for any port, so the next task has others. */
   private static final int FIRST_EPHEMERAL_PORT = 32_768;
+  private static final int BAD_REQUEST = 400;
   private static final int MAX_PORTS = 32;
   private static final int MAX_REQUESTED_PORTS = 4;
   private static final int MAX_FAILED_PAGES = 16;
@@ -99,15 +101,48 @@ public record Baselines(TaskProbes probes, RequestCounts counts, EventLoop loop)
     Set<Integer> routed = version.routes().stream().map(version::portOf).collect(Collectors.toSet());
     List<List<Response>> byPort = Expectation.usedPorts(baseline.getPortsList(), version.declaredPorts()).stream()
         .filter(port -> !routed.contains(port) && Requests.maySpeakHttp(version.spec(), port)).limit(MAX_REQUESTED_PORTS)
-        .map(port -> Requests.candidates(version, task, port).stream().map(one -> one.toBuilder().setPath(path).build()).toList())
+        .map(port -> Requests.candidates(version, task, port).stream()
+            .map(one -> one.toBuilder().setPath(path).setTls(Requests.HTTPS_PORTS.contains(port)).build()).toList())
         .toList();
     if (byPort.isEmpty() || path.equals(DeployLabels.NO_PATH)) {
       return CompletableFuture.completedFuture(baseline.build());
     }
-    return ask(task, byPort.stream().flatMap(List::stream).toList(), version, Optional.empty()).thenApply(found -> {
-      found.ifPresent(served -> byPort.forEach(candidates -> addBest(candidates, served, baseline)));
-      return baseline.build();
+    return askPorts(task, byPort, version).thenCompose(first -> {
+      List<List<Response>> again =
+          byPort.stream().filter(candidates -> mayNeedOtherScheme(candidates, first)).map(Baselines::inOtherScheme).toList();
+      return askPorts(task, again, version).thenApply(second -> {
+        for (List<Response> candidates : byPort) {
+          List<Response> others = inOtherScheme(candidates);
+          if (others.stream().anyMatch(request -> hasStatus(request, second))) {
+            addBest(others, second, baseline);
+          } else {
+            addBest(candidates, first, baseline);
+          }
+        }
+        return baseline.build();
+      });
     });
+  }
+
+  private CompletableFuture<Served> askPorts(Task task, List<List<Response>> byPort, ServiceTraits version) {
+    Served nothing = new Served(Set.of(), Map.of());
+    return byPort.isEmpty() ? CompletableFuture.completedFuture(nothing)
+        : ask(task, byPort.stream().flatMap(List::stream).toList(), version, Optional.empty())
+            .thenApply(found -> found.orElse(nothing));
+  }
+
+  /** An HTTPS server closes a plain connection, or responds with 400. Any response over TLS shows the right scheme. */
+  private static boolean mayNeedOtherScheme(List<Response> candidates, Served served) {
+    return served.ports().contains(candidates.getFirst().getPort()) && candidates.stream().allMatch(request ->
+        !hasStatus(request, served) || (!request.getTls() && served.statuses().get(Requests.key(request)) == BAD_REQUEST));
+  }
+
+  private static List<Response> inOtherScheme(List<Response> requests) {
+    return requests.stream().map(request -> request.toBuilder().setTls(!request.getTls()).build()).toList();
+  }
+
+  private static boolean hasStatus(Response request, Served served) {
+    return served.statuses().containsKey(Requests.key(request));
   }
 
   /** A route speaks HTTP even if its task is too slow just now, so a server error of the next version still counts. */
@@ -122,7 +157,7 @@ public record Baselines(TaskProbes probes, RequestCounts counts, EventLoop loop)
 
   /** Adds the first request that the task has accepted. Without one, a client error still shows that it works. */
   private static void addBest(List<Response> candidates, Served served, Baseline.Builder baseline) {
-    List<Response> responses = candidates.stream().filter(request -> served.statuses().containsKey(Requests.key(request)))
+    List<Response> responses = candidates.stream().filter(request -> hasStatus(request, served))
         .map(request -> request.toBuilder().setStatus(served.statuses().get(Requests.key(request))).build())
         .filter(response -> response.getStatus() < Expectation.SERVER_ERROR).toList();
     if (responses.isEmpty()) {

@@ -27,10 +27,11 @@ import java.util.stream.Stream;
 /** The requests with which deploys check tasks (docs/reference/orchestration/stack-revisions.md). Pure. */
 final class Requests {
 
-  /** Those of mail, DNS, SSH, TLS, databases, caches, message brokers and debuggers. */
-  private static final Set<Integer> OTHER_PROTOCOLS = Set.of(21, 22, 23, 25, 53, 110, 143, 389, 443, 445, 465, 587, 636, 853, 993,
-      995, 1025, 1433, 1521, 1883, 2181, 2222, 2379, 2380, 3306, 4222, 4369, 5005, 5222, 5432, 5671, 5672, 6379, 6432, 8443,
-      8883, 9042, 9092, 9229, 11_211, 25_565, 25_672, 26_257, 26_379, 27_017);
+  /** Those of mail, DNS, SSH, databases, caches, message brokers and debuggers. */
+  private static final Set<Integer> OTHER_PROTOCOLS = Set.of(21, 22, 23, 25, 53, 110, 143, 389, 445, 465, 587, 636, 853, 993, 995,
+      1025, 1433, 1521, 1883, 2181, 2222, 2379, 2380, 3306, 4222, 4369, 5005, 5222, 5432, 5671, 5672, 6379, 6432, 8883,
+      9042, 9092, 9229, 11_211, 25_565, 25_672, 26_257, 26_379, 27_017);
+  static final Set<Integer> HTTPS_PORTS = Set.of(443, 8443);
   private static final int FAST_CGI = 9000;
   private static final Pattern HOSTS_VARIABLE =
       Pattern.compile("\\w*(?:ALLOWED_HOSTS|TRUSTED_HOSTS|TRUSTED_DOMAINS)=\\W*(\\w[\\w.-]{0,252}).*", Pattern.DOTALL);
@@ -40,7 +41,10 @@ final class Requests {
 
   /** Under which name a node reports the result, and users read of it. */
   static String key(Response request) {
-    return request.getRoute().isEmpty() ? "port " + request.getPort() + " (Host: " + request.getHost() + ")" : request.getRoute();
+    if (!request.getRoute().isEmpty()) {
+      return request.getRoute();
+    }
+    return "port " + request.getPort() + (request.getTls() ? " (HTTPS, Host: " : " (Host: ") + request.getHost() + ")";
   }
 
   static boolean maySpeakHttp(ServiceSpec spec, int port) {
@@ -82,7 +86,7 @@ final class Requests {
   }
 
   private static RouteRequest.Builder toPort(Response request) {
-    return RouteRequest.newBuilder().setPort(request.getPort()).setHost(request.getHost()).setPath("/")
+    return RouteRequest.newBuilder().setPort(request.getPort()).setHost(request.getHost()).setPath("/").setTls(request.getTls())
         .putAllHeaders(headers(request.getHost(), request.getScheme()));
   }
 

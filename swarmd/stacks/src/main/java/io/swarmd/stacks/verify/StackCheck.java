@@ -6,7 +6,6 @@ import io.swarmd.api.v1.DeployStep;
 import io.swarmd.api.v1.DeployStep.Action;
 import io.swarmd.api.v1.DeployStep.Progress;
 import io.swarmd.stacks.revision.Specs;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +22,7 @@ public final class StackCheck {
   private final Interruptions interruptions = new Interruptions();
   private final EntryCheck entries;
   private final ErrorCheck errors;
+  private final PooledConnections pooled;
   /** The services that the current pass found down or starting. */
   private Set<String> starting = Set.of();
 
@@ -30,6 +30,7 @@ public final class StackCheck {
     this.context = context;
     this.entries = new EntryCheck(context);
     this.errors = new ErrorCheck(context);
+    this.pooled = new PooledConnections(context);
   }
 
   /** Call this first in each pass. */
@@ -80,10 +81,19 @@ public final class StackCheck {
     return entries.awaited();
   }
 
+  /** A service whose old tasks keep requests away from its new version. */
+  public Optional<DeployStep> withPooledConnections(Pass pass) {
+    return pooled.find(pass);
+  }
+
   /** Why the new versions cannot be checked now. */
-  public Optional<String> whyInconclusive(Instant now) {
-    if (interruptions.hasLostTasks(now)) {
+  public Optional<String> whyInconclusive(Pass pass) {
+    if (interruptions.hasLostTasks(pass.now())) {
       return Optional.of("tasks of the stack were lost with their node");
+    }
+    Optional<DeployStep> stopping = PooledConnections.stopping(pass);
+    if (stopping.isPresent()) {
+      return Optional.of("old tasks of service " + stopping.get().getName() + " still have connections of other services");
     }
     boolean fails = entries.keepsFailing() || services.values().stream().anyMatch(check -> check.responses().keepsFailing());
     return fails ? Optional.of("requests fail for an unknown reason") : Optional.empty();

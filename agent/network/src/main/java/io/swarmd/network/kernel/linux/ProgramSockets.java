@@ -49,7 +49,8 @@ final class ProgramSockets {
     }
 
     ClientConnection asClient() {
-      return new ClientConnection(Optional.of(time(LAST_DATA_RECEIVED_AT)).filter(_ -> info.getInt(DATA_SEGMENTS_IN_AT) != 0),
+      return new ClientConnection(ends().other(),
+          Optional.of(time(LAST_DATA_RECEIVED_AT)).filter(_ -> info.getInt(DATA_SEGMENTS_IN_AT) != 0),
           Optional.of(time(LAST_DATA_SENT_AT)).filter(_ -> info.getInt(DATA_SEGMENTS_OUT_AT) != 0),
           info.getInt(UNACKNOWLEDGED_AT) != 0 || info.getInt(UNSENT_AT) != 0);
     }
