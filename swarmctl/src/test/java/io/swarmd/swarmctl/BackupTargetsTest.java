@@ -85,6 +85,7 @@ class BackupTargetsTest {
     assertThat(line.err).doesNotContain("Warning");
     add("cellar", ONE);
     assertThat(line.err)
-        .endsWith("Warning: there are several targets now: a volume is backed up only if its label swarmd.backup.to names one\n");
+        .endsWith("Warning: there are several targets now: a volume with backup labels is backed up only if its label "
+            + "swarmd.backup.to names one\n");
   }
 }

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.time.Instant;
+import java.util.Arrays;
 
 /**
  * System calls that Java does not have. Each returns the kernel's result: zero or more on success, or a negative error number.
@@ -22,13 +24,16 @@ public final class SystemCalls {
   private static final NativeFunction UNSHARE = new NativeFunction("unshare");
   private static final NativeFunction MOUNT = new NativeFunction("mount");
   private static final NativeFunction UMOUNT2 = new NativeFunction("umount2");
+  private static final NativeFunction UTIMENSAT = new NativeFunction("utimensat");
   private static final NativeFunction STRERROR = new NativeFunction("strerror");
 
   private static final int EINTR = 4;
   private static final int EINVAL = 22;
   private static final int AT_FDCWD = -100;
+  private static final int AT_SYMLINK_NOFOLLOW = 0x100;
   private static final int RENAME_EXCHANGE = 2;
   private static final int O_CLOEXEC = 0x80000;
+  private static final int O_PATH = 0x200000;
   private static final int SOCK_RAW = 3;
   private static final int SOCK_NONBLOCK = 0x800;
   private static final int SOCK_CLOEXEC = 0x80000;
@@ -72,6 +77,26 @@ public final class SystemCalls {
       int result = call(new NativeFunction("renameat2"), AT_FDCWD, arena.allocateFrom(one).address(), AT_FDCWD,
           arena.allocateFrom(other).address(), RENAME_EXCHANGE);
       return result != -EINVAL && require(result, "exchange " + one + " and " + other) == 0;
+    }
+  }
+
+  /** Returns a descriptor that only names a file, so that no pipe blocks and no device is opened. */
+  public static int pin(byte[] path) throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      return require(uninterrupted(OPEN, terminated(path, arena), O_PATH | O_CLOEXEC), "open a file");
+    }
+  }
+
+  private static long terminated(byte[] path, Arena arena) {
+    return arena.allocateFrom(ValueLayout.JAVA_BYTE, Arrays.copyOf(path, path.length + 1)).address();
+  }
+
+  /** Sets the times of a file or a link. Java would open it, which blocks for a pipe. */
+  public static void setTimes(byte[] path, Instant time) throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment times =
+          arena.allocateFrom(ValueLayout.JAVA_LONG, time.getEpochSecond(), time.getNano(), time.getEpochSecond(), time.getNano());
+      require(call(UTIMENSAT, AT_FDCWD, terminated(path, arena), times.address(), AT_SYMLINK_NOFOLLOW), "set the time of a file");
     }
   }
 

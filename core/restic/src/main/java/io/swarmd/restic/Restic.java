@@ -15,7 +15,10 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -39,6 +42,8 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
   public static final Duration DEFAULT_IDLE_TIMEOUT = Duration.parse(System.getProperty("swarmd.backup.patience", "PT2M"));
 
   private static final Pattern SAVED = Pattern.compile("snapshot (\\p{XDigit}+) saved");
+  private static final DateTimeFormatter TIME_FORMAT =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSSSSSS").withZone(ZoneOffset.UTC);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
   /** The daemon's other variables are excluded, as they may hold keys that are not the target's. */
   private static final Pattern INHERITED = Pattern.compile("(?i)PATH|TMPDIR|SSL_CERT_(FILE|DIR)|(HTTPS?|NO)_PROXY");
@@ -209,10 +214,28 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
 
   /** Runs in a directory, retrying while another restic has locked the repository. */
   public void run(Path directory, OutputStream output, List<String> arguments) throws IOException {
+    run(List.of(), directory, output, arguments);
+  }
+
+  /** The same with a bind mount that only restic sees. This needs root. */
+  public void runWithMount(Path source, Path mountPoint, Path directory, OutputStream output, List<String> arguments)
+      throws IOException {
+    run(List.of("unshare", "--mount", "sh", "-c", "mount --rbind \"$0\" \"$1\" && shift && exec \"$@\"", source.toString(),
+        mountPoint.toString()), directory, output, arguments);
+  }
+
+  /** The option of {@code restic backup} that dates the snapshot. */
+  public static String timeOption(Instant time) {
+    return "--time=" + TIME_FORMAT.format(time);
+  }
+
+  private void run(List<String> launcher, Path directory, OutputStream output, List<String> arguments) throws IOException {
     long start = System.nanoTime();
     for (boolean first = true; ; first = false) {
       try {
-        new ResticProcess(this, builder(arguments).directory(directory.toFile())).run(Optional.empty(), output);
+        ProcessBuilder builder = builder(arguments).directory(directory.toFile());
+        builder.command().addAll(0, launcher);
+        new ResticProcess(this, builder).run(Optional.empty(), output);
         return;
       } catch (Failure failure) {
         if (failure.reason() != Reason.LOCKED || (!first && System.nanoTime() - start >= idleTimeout.dividedBy(2).toNanos())) {
@@ -278,7 +301,7 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
     // Progress reports would count as transferred data.
     variables.putAll(Map.of("RESTIC_REPOSITORY", target.getRepository(), "RESTIC_PASSWORD", target.getPassword(),
         "AWS_ACCESS_KEY_ID", target.getAccessKeyId(), "AWS_SECRET_ACCESS_KEY", target.getSecretAccessKey(),
-        "AWS_DEFAULT_REGION", target.getRegion(), "RESTIC_PROGRESS_FPS", "0.001"));
+        "AWS_DEFAULT_REGION", target.getRegion(), "RESTIC_PROGRESS_FPS", "0.001", "TZ", "UTC"));
     return builder;
   }
 

@@ -25,6 +25,7 @@ import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.backup.VolumeRuns;
 import io.swarmd.store.home.GroupNodes;
 import io.swarmd.store.home.Homes;
 import io.swarmd.store.home.PinnedVolume;
@@ -86,6 +87,7 @@ final class TaskData {
     Set<String> ids = new LinkedHashSet<>();
     ids.add(SlotHome.id(task.getServiceId(), task.getSlot()));
     Homes.mountedBy(task).forEach(name -> ids.addAll(List.of(VolumeHome.id(name), VolumeBackup.id(name))));
+    VolumeRuns.of(task, view).forEach(state -> ids.add(VolumeBackup.id(state.getVolume())));
     homes.forEach(home -> ids.addAll(List.of(home.nodeId(), home.nodeName(), movesTo(home))));
     return ids;
   }
@@ -97,9 +99,7 @@ final class TaskData {
     if (unreadable.isPresent()) {
       return new Destination.Absent("", TaskReason.other(UnreadableRecordException.message(unreadable.get())));
     }
-    return Homes.mountedBy(task).stream().flatMap(name -> view.get(Table.RESOURCE, VolumeBackup.id(name)).stream())
-        .flatMap(resource -> VolumeBackup.of(resource).stream())
-        .filter(state -> VolumeBackup.holdsTasks(state.getRun())).findFirst()
+    return VolumeRuns.of(task, view).filter(state -> VolumeBackup.holdsTasks(state.getRun())).findFirst()
         .<Destination>map(state -> new Destination.Absent("", VolumeBackup.heldReason(state)))
         .orElseGet(this::unlessHeld);
   }

@@ -14,6 +14,7 @@ import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.ListBackupTargetsRequest;
 import io.swarmd.api.v1.ListedTarget;
 import io.swarmd.api.v1.RemoveBackupTargetRequest;
+import io.swarmd.api.v1.SetBackupPolicyRequest;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.feature.Need;
@@ -46,6 +47,7 @@ public final class BackupCommands {
   private static final Flag FORCE = Flag.toggle("--force", "-f", "do not prompt for confirmation");
   private static final Flag READ_ONLY = Flag.toggle("--read-only",
       "only restore from this repository, such as another swarm's, and never write to it");
+  private static final Flag ALL = Flag.toggle("--all", "back up all data of the swarm to it, as \"backup enable\" does");
   private static final int PASSWORD_BYTES = 20;
   /** After these, the leader may have created the repository. */
   private static final Set<Status.Code> UNKNOWN_OUTCOME = Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED,
@@ -62,13 +64,14 @@ public final class BackupCommands {
 
   public static Group group() {
     return Group.of("backup", "Manage backups and their targets", () -> List.of(
+        StackBackupCommands.list(), StackBackupCommands.enable(), StackBackupCommands.disable(),
         Group.of("target", "Manage backup targets", () -> List.of(
             Command.of("add", "Add a target, and create its restic repository if there is none", "<name> <repository>", words -> {
               if (words.size() != 2) {
                 throw new UsageException(
                     "add command takes a name and a repository, such as s3:HOST/BUCKET or node:NODE:/DIRECTORY");
               }
-            }, List.of(KEYS, READ_ONLY), BackupCommands::add),
+            }, List.of(KEYS, READ_ONLY, ALL), BackupCommands::add),
             Command.of("ls", "List targets", "", ArgumentRule.none("ls command takes no arguments"), TARGETS.flags(),
                 in -> TARGETS.show(in, () -> targets(in))),
             Command.of("remove", "Remove targets; their backups are kept", "<name>...", ArgumentRule.some("target name missing"),
@@ -84,6 +87,9 @@ public final class BackupCommands {
     Map<String, String> keys = in.given(KEYS.name()) ? KeysFile.read(in, in.text(KEYS.name()))
         : VARIABLES.stream().collect(Collectors.toMap(name -> name, name -> in.variable(name).orElse("")));
     boolean readOnly = in.on(READ_ONLY.name());
+    if (readOnly && in.on(ALL.name())) {
+      throw new UsageException(ALL.name() + " cannot be combined with " + READ_ONLY.name());
+    }
     boolean isNew = !readOnly && keys.getOrDefault(PASSWORD, "").isEmpty();
     // Generated here, so that it is known even if the response is lost.
     BackupTarget target = BackupTarget.newBuilder().setName(in.argument()).setReadOnly(readOnly)
@@ -100,6 +106,9 @@ public final class BackupCommands {
     boolean hasOthers = !targets(in).isEmpty();
     if (readOnly) {
       LeaderRelease.check(in, Need.READ_ONLY_TARGET);
+    }
+    if (in.on(ALL.name())) {
+      LeaderRelease.check(in, Need.STACK_BACKUPS);
     }
     boolean created;
     try {
@@ -120,6 +129,11 @@ public final class BackupCommands {
     if (hasOthers) {
       warnOfSeveral(in);
     }
+    if (in.on(ALL.name())) {
+      StackBackupCommands.enable(in, SetBackupPolicyRequest.newBuilder().setTarget(target.getName()));
+    } else if (!readOnly && !hasOthers) {
+      in.err().println("To back up all volumes and directories every night: swarmctl backup enable");
+    }
   }
 
   /** Only the leader knows which team owns the new target. */
@@ -133,8 +147,8 @@ public final class BackupCommands {
     }
     if (all.stream().filter(added -> added.getName().equals(in.argument()))
         .anyMatch(added -> all.stream().filter(each -> each.getTeam().equals(added.getTeam())).count() > 1)) {
-      in.warn(List.of("there are several targets now: a volume is backed up only if its label " + BackupLabels.TO
-          + " names one"));
+      in.warn(List.of("there are several targets now: a volume with backup labels is backed up only if its label "
+          + BackupLabels.TO + " names one"));
     }
   }
 

@@ -29,6 +29,7 @@ import io.swarmd.api.v1.ManagerNodeGrpc;
 import io.swarmd.api.v1.PlansGrpc;
 import io.swarmd.api.v1.ProblemsGrpc;
 import io.swarmd.api.v1.RoutesGrpc;
+import io.swarmd.api.v1.StackBackupsGrpc;
 import io.swarmd.api.v1.StackMountsGrpc;
 import io.swarmd.api.v1.StacksGrpc;
 import io.swarmd.api.v1.StatusesGrpc;
@@ -202,6 +203,10 @@ public final class Invocation {
   }
 
   /** The backups that managers make by themselves. */
+  public StackBackupsGrpc.StackBackupsBlockingStub stackBackups() {
+    return StackBackupsGrpc.newBlockingStub(connect());
+  }
+
   public SwarmBackupsGrpc.SwarmBackupsBlockingStub swarmBackups() {
     return SwarmBackupsGrpc.newBlockingStub(connect());
   }

@@ -11,6 +11,7 @@ import io.swarmd.model.service.Stack;
 import io.swarmd.model.stack.DeployRequests;
 import io.swarmd.model.status.StatusRules;
 import io.swarmd.model.visibility.VisibleFields;
+import io.swarmd.swarmctl.backup.StackBackupCommands;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.Flag;
@@ -106,6 +107,7 @@ public final class StackCommands {
                 LOGIN), Progress.FLAGS, List.of(RevisionProgress.WAIT_STABLE, QUIET)),
             in -> ComposeFiles.deploy(in))
             .alias("up"),
+        StackBackupCommands.backup(),
         Command.of("config", "Print the merged Compose files in long form", "",
             ArgumentRule.none("config command takes no arguments"), List.of(FILES, PROFILES, ENV_FILES),
             in -> ComposeFiles.print(in)),

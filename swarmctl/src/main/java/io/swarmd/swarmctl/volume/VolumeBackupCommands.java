@@ -1,10 +1,8 @@
 package io.swarmd.swarmctl.volume;
 
-import io.swarmd.api.v1.BackupReview;
 import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.ListVolumeBackupsResponse;
 import io.swarmd.api.v1.VolumeBackupRequest;
-import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.backup.VolumeBackup;
@@ -67,14 +65,7 @@ final class VolumeBackupCommands {
         in -> {
           VolumeRun run = LeaderRelease.call(in, Need.BACKUPS,
               () -> in.volumeBackups().backUpVolume(request(in).setTarget(in.text(TARGET.name())).build()));
-          VolumeBackupState state = VolumeRunWatch.awaitSuccess(in, run);
-          String target = run.getPlan().getTarget();
-          String damage = state.getReviewsOrDefault(target, BackupReview.getDefaultInstance()).getDamage();
-          if (!damage.isEmpty()) {
-            throw new CommandException("the backup was created, but the repository failed its check: " + damage);
-          }
-          in.out().println("volume " + in.argument() + " is backed up to " + target);
-          in.warn(VolumeBackup.reviewProblem(state).stream().toList());
+          VolumeRunWatch.awaitBackup(in, in.argument(), run);
         });
   }
 
@@ -89,7 +80,7 @@ final class VolumeBackupCommands {
   static Command cancel() {
     return Command.of("cancel", "Cancel the backup or restore of a local volume", "<volume name>", ONE, List.of(), in -> {
       VolumeRun run = LeaderRelease.call(in, CANCEL, () -> in.volumeBackups().cancelVolumeRun(request(in).build()));
-      VolumeRun ended = VolumeRunWatch.result(VolumeRunWatch.awaitEnd(in, run), run);
+      VolumeRun ended = VolumeRunWatch.result(VolumeRunWatch.awaitEnd(in, in.argument(), run), run);
       String subject = "the " + VolumeBackup.kind(run) + " of volume " + in.argument();
       if (ended.getError().isEmpty()) {
         throw new CommandException(subject + " completed before it could be cancelled");

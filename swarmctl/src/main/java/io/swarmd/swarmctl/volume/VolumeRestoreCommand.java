@@ -19,6 +19,7 @@ import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.feature.Need;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.resource.Amounts;
+import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
@@ -130,7 +131,8 @@ final class VolumeRestoreCommand {
         + node.map(chosen -> homeMoveNotice(present.get(), chosen)).orElse(""))) {
       throw new CommandException("nothing was restored");
     }
-    VolumeBackupState state = VolumeRunWatch.awaitSuccess(in, in.volumeBackups().restoreVolume(request.build()));
+    VolumeBackupState state =
+        VolumeRunWatch.awaitSuccess(in, in.argument(), in.volumeBackups().restoreVolume(request.build()));
     in.out().println(restored(in, state) + " was restored from the backup of " + time(snapshot));
     if (VolumeBackup.canUndo(state)) {
       in.err().println("The previous files are kept for a day: \"swarmctl volume restore --undo " + in.argument()
@@ -139,7 +141,7 @@ final class VolumeRestoreCommand {
   }
 
   private static String restored(Invocation in, VolumeBackupState state) {
-    return "volume " + in.argument() + " on " + new Names(in).node(state.getLastRestore().getNodeId());
+    return VolumeNames.describe(in.argument()) + " on " + new Names(in).node(state.getLastRestore().getNodeId());
   }
 
   /** The end of the prompt; empty if the home does not change. */
@@ -180,6 +182,6 @@ final class VolumeRestoreCommand {
     }
     VolumeRun run = LeaderRelease.call(in, Need.UNDO_RESTORE,
         () -> in.volumeBackups().undoVolumeRestore(request(in).setSourceVolume(in.text(FROM.name())).build()));
-    in.out().println(restored(in, VolumeRunWatch.awaitSuccess(in, run)) + " has its previous files again");
+    in.out().println(restored(in, VolumeRunWatch.awaitSuccess(in, in.argument(), run)) + " has its previous files again");
   }
 }

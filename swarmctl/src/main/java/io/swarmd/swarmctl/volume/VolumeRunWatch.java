@@ -1,15 +1,18 @@
 package io.swarmd.swarmctl.volume;
 
 import io.grpc.StatusRuntimeException;
+import io.swarmd.api.v1.BackupReview;
+import io.swarmd.api.v1.VolumeBackupRequest;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
 import java.time.Duration;
 
 /** Follows a backup or restore to its end, across leader changes. The run continues if this program exits. */
-final class VolumeRunWatch {
+public final class VolumeRunWatch {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
   /** Roughly the number of polls that an election and the leader's start may take. */
@@ -19,8 +22,20 @@ final class VolumeRunWatch {
 
   private VolumeRunWatch() {}
 
-  static VolumeBackupState awaitSuccess(Invocation in, VolumeRun begun) {
-    VolumeBackupState state = awaitEnd(in, begun);
+  /** Waits for a backup, and prints its result. */
+  public static void awaitBackup(Invocation in, String volume, VolumeRun begun) {
+    VolumeBackupState state = awaitSuccess(in, volume, begun);
+    String target = begun.getPlan().getTarget();
+    String damage = state.getReviewsOrDefault(target, BackupReview.getDefaultInstance()).getDamage();
+    if (!damage.isEmpty()) {
+      throw new CommandException("the backup was created, but the repository failed its check: " + damage);
+    }
+    in.out().println(VolumeNames.describe(volume) + " is backed up to " + target);
+    in.warn(VolumeBackup.reviewProblem(state).stream().toList());
+  }
+
+  static VolumeBackupState awaitSuccess(Invocation in, String volume, VolumeRun begun) {
+    VolumeBackupState state = awaitEnd(in, volume, begun);
     VolumeRun ended = result(state, begun);
     if (!ended.getError().isEmpty()) {
       throw new CommandException(VolumeBackup.failure(ended));
@@ -36,10 +51,10 @@ final class VolumeRunWatch {
     return ended;
   }
 
-  static VolumeBackupState awaitEnd(Invocation in, VolumeRun begun) {
+  static VolumeBackupState awaitEnd(Invocation in, String volume, VolumeRun begun) {
     String shown = "";
     for (int withoutNode = 0; ; in.sleep(POLL_INTERVAL)) {
-      VolumeBackupState state = poll(in);
+      VolumeBackupState state = poll(in, volume);
       VolumeRun run = state.getRun();
       if (!run.getId().equals(begun.getId())) {
         return state;
@@ -48,20 +63,20 @@ final class VolumeRunWatch {
       withoutNode = run.hasUnreachableSince() ? withoutNode + 1 : 0;
       if (withoutNode > MAX_POLLS_WITHOUT_NODE) {
         throw new CommandException("the " + VolumeBackup.kind(run) + " " + doing + ". " + (run.getCancelReason().isEmpty()
-            ? "It continues when the node returns, unless you run \"swarmctl volume cancel " + in.argument() + "\""
+            ? "It continues when the node returns, unless you run \"swarmctl volume cancel " + volume + "\""
             : "It ends when the node returns or is removed, or when you restore with --node"));
       }
       if (!doing.equals(shown) && in.drawsErrors()) {
-        in.err().println(in.argument() + ": " + doing);
+        in.err().println(volume + ": " + doing);
       }
       shown = doing;
     }
   }
 
-  private static VolumeBackupState poll(Invocation in) {
+  private static VolumeBackupState poll(Invocation in, String volume) {
     for (int misses = 0; ; in.sleep(POLL_INTERVAL)) {
       try {
-        return in.volumeBackups().getVolumeBackup(VolumeBackupCommands.request(in).build());
+        return in.volumeBackups().getVolumeBackup(VolumeBackupRequest.newBuilder().setVolume(volume).build());
       } catch (StatusRuntimeException failed) {
         if (++misses > MAX_FAILED_POLLS) {
           in.err().println("It may still be running: see \"swarmctl volume ls\".");

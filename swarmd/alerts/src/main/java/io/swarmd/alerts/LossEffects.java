@@ -4,6 +4,8 @@ import io.swarmd.api.Node;
 import io.swarmd.api.v1.LossEffect.Code;
 import io.swarmd.api.v1.NodeLoss;
 import io.swarmd.model.node.NodeName;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +18,15 @@ final class LossEffects {
 
   private static final int MAX_NAMES = 100;
   private static final int MAX_NAMES_IN_TEXT = 4;
+  private static final int HOURS_IN_TWO_DAYS = 48;
 
   private final Map<Code, SortedSet<String>> names = new EnumMap<>(Code.class);
+  private Duration oldestBackup = Duration.ZERO;
+
+  void addBackedUp(String volume, Duration age) {
+    add(Code.DATA_WITH_BACKUP, volume);
+    oldestBackup = Collections.max(List.of(oldestBackup, age));
+  }
 
   void add(Code code, String... affected) {
     names.computeIfAbsent(code, _ -> new TreeSet<>()).addAll(List.of(affected));
@@ -31,19 +40,26 @@ final class LossEffects {
     return loss.build();
   }
 
+  private static String roundedUp(Duration age) {
+    if (age.toHours() >= HOURS_IN_TWO_DAYS) {
+      return (age.toDays() + 1) + " days";
+    }
+    return age.toHours() == 0 ? "an hour" : (age.toHours() + 1) + " hours";
+  }
+
   private static String list(SortedSet<String> all) {
     int more = all.size() - MAX_NAMES_IN_TEXT;
     return all.isEmpty() ? "" : all.stream().limit(MAX_NAMES_IN_TEXT)
         .collect(Collectors.joining(", ", ": ", more > 0 ? " and " + more + " more" : ""));
   }
 
-  private static String text(Code code) {
+  private String text(Code code) {
     return switch (code) {
       case ONLY_NODE -> "everything stops, as no other node is up";
       case QUORUM_LOST -> "quorum is lost, so no task moves and nothing can be changed";
       case ROUTES_DOWN -> "all routes fail, as it has the only proxy";
       case DATA_WITHOUT_BACKUP -> "data without a backup";
-      case DATA_WITH_BACKUP -> "data to restore from a backup";
+      case DATA_WITH_BACKUP -> "data to restore from a backup, at most " + roundedUp(oldestBackup) + " old";
       case NO_LEADER -> "down until the quorum returns";
       case NO_IMAGE -> "cannot restart, no other copy of the image";
       case NO_DATA -> "cannot restart without the data";

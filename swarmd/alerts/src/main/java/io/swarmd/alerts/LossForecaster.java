@@ -7,9 +7,7 @@ import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.api.v1.LossEffect.Code;
 import io.swarmd.api.v1.LossForecast;
 import io.swarmd.api.v1.NodeLoss;
-import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.model.access.Rights;
-import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.route.RouteProxy;
@@ -19,12 +17,15 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.VisibleObjects;
+import io.swarmd.store.backup.SafeBackup;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.home.Homes;
 import io.swarmd.store.home.MountedVolumes;
 import io.swarmd.store.image.ImageCopies;
 import io.swarmd.store.image.SoleImages;
 import io.swarmd.store.route.RouteTable;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
@@ -60,8 +61,8 @@ final class LossForecaster {
     this.nodes = view.all(Table.NODE).stream().filter(node -> node.hasDescription() && !NodeFitness.down(node)).toList();
   }
 
-  LossForecast forecast() {
-    List<NodeLoss> losses = mostExposed().map(this::lossOf).filter(loss -> loss.getEffectsCount() > 0)
+  LossForecast forecast(Instant now) {
+    List<NodeLoss> losses = mostExposed().map(node -> lossOf(node, now)).filter(loss -> loss.getEffectsCount() > 0)
         .sorted(Comparator.comparing((NodeLoss loss) -> loss.getEffects(0).getCode()).thenComparing(NodeLoss::getNodeName))
         .toList();
     int unchecked = Math.max(0, nodes.size() - failures.nodeLimit());
@@ -85,13 +86,15 @@ final class LossForecaster {
         >= managers.stream().filter(member -> member.reachable() && !member.nodeId().equals(node.getId())).count();
   }
 
-  private NodeLoss lossOf(Node node) {
+  private NodeLoss lossOf(Node node, Instant now) {
     LossEffects effects = new LossEffects();
     if (stack.isEmpty()) {
       addSwarm(node, effects);
     }
     MountedVolumes.dataOn(node, view).stream().map(LocalVolume::getName).filter(this::isSelected)
-        .forEach(volume -> effects.add(hasBackup(volume) ? Code.DATA_WITH_BACKUP : Code.DATA_WITHOUT_BACKUP, volume));
+        .forEach(volume -> SafeBackup.of(volume, view).ifPresentOrElse(
+            backup -> effects.addBackedUp(volume, Duration.between(backup.time(), now)),
+            () -> effects.add(Code.DATA_WITHOUT_BACKUP, volume)));
     if (nodes.size() > 1) {
       Map<String, List<Task>> tasks = view.find(Index.TASK_BY_NODE, node.getId()).stream().filter(NodeFailures::isRunningReplica)
           .collect(Collectors.groupingBy(Task::getServiceId));
@@ -117,11 +120,6 @@ final class LossForecaster {
   private boolean isSelected(String volume) {
     return (stack.isEmpty() && view.get(Table.RESOURCE, VolumeHome.id(volume)).filter(visible::sees).isPresent())
         || MountedVolumes.users(volume, view).stream().anyMatch(user -> services.containsKey(user.getId()));
-  }
-
-  private boolean hasBackup(String volume) {
-    return view.get(Table.RESOURCE, VolumeBackup.id(volume)).flatMap(VolumeBackup::of).filter(VolumeBackupState::hasSaved)
-        .isPresent();
   }
 
   /** @param tasks those of the service that run on the node */

@@ -102,7 +102,8 @@ public final class StatusBoard {
     synchronized (forecastLock) {
       NodeFailures failures =
           lastFailures.updateAndGet(last -> last != null && last.isUsableFor(view, now) ? last : new NodeFailures(view, now));
-      return UnreadableRecordException.skipping(() -> new LossForecaster(failures, images, managers, rights, stack).forecast())
+      return UnreadableRecordException
+          .skipping(() -> new LossForecaster(failures, images, managers, rights, stack).forecast(now))
           .orElse(LossForecast.newBuilder().setNote("unknown, as a record is unreadable").build());
     }
   }

@@ -11,6 +11,7 @@ import io.swarmd.backups.target.BackupTargetsService;
 import io.swarmd.backups.volume.BackupNodes;
 import io.swarmd.backups.volume.RpcBackupNodes;
 import io.swarmd.backups.volume.SnapshotLister;
+import io.swarmd.backups.volume.StackBackupsService;
 import io.swarmd.backups.volume.TargetDirectoriesService;
 import io.swarmd.backups.volume.VolumeBackups;
 import io.swarmd.backups.volume.VolumeBackupsService;
@@ -69,7 +70,7 @@ public record BackupsFeature(BackupNodes nodes, BackupKeepers keepers, Optional<
   public List<BindableService> services(ManagerContext manager) {
     return Stream.<BindableService>concat(directories.stream(), Stream.of(new BackupTargetsService(manager, directoryCalls()),
         new VolumeBackupsService(manager, SnapshotLister.withRestic(directoryCalls()), directoryCalls()),
-        new SwarmBackupsService(manager))).toList();
+        new StackBackupsService(manager), new SwarmBackupsService(manager))).toList();
   }
 
   @Override

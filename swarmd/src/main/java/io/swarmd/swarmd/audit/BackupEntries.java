@@ -4,6 +4,7 @@ import static io.swarmd.proto.AuditReporter.truncate;
 
 import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
+import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
@@ -14,6 +15,7 @@ import io.swarmd.store.Table;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Backup calls change internal objects. Their entries describe the user's request instead. Pure. */
 final class BackupEntries {
@@ -37,6 +39,11 @@ final class BackupEntries {
       case "UndoVolumeRestore" -> ofVolume(line, "restore", changes, run -> "undo" + onNode(run, after));
       case "CancelVolumeRun" -> ofVolume(line, "update", changes, run -> "cancel the " + VolumeBackup.kind(run));
       case "AcceptVolumeBackups" -> ofVolume(line, "update", changes, _ -> "accept the change in its backups");
+      case "BackUpStack" -> Optional.of(line.with("action", "backup").with("kind", Table.VOLUME.name()).with("name",
+          truncate(changed(Resource.class, changes).stream().flatMap(resource -> VolumeBackup.of(resource).stream())
+              .map(VolumeBackupState::getVolume).collect(Collectors.joining(", ")))));
+      case "SetBackupPolicy" -> Optional.of(line.with("action", "update").with("kind", Table.CLUSTER.name())
+          .with("detail", "the backup policy"));
       case "AddBackupTarget" -> ofTarget(line, "create", changes);
       case "RemoveBackupTarget" -> ofTarget(line, "remove", changes);
       case "RequestSwarmBackup" -> Optional.of(line.with("action", "backup").with("kind", Table.CLUSTER.name()));

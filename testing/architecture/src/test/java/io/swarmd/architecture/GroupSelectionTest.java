@@ -103,7 +103,8 @@ class GroupSelectionTest {
 
   @Test
   void aFixSelectsTheGroupsOfItsFeatureAndOfItsTests() {
-    assertThat(selectedFor("core/restic/src/main/java/io/swarmd/restic/Restic.java", "CHANGELOG.md")).containsExactly("volumes");
+    assertThat(selectedFor("core/restic/src/main/java/io/swarmd/restic/Restic.java", "CHANGELOG.md"))
+        .containsExactly("volumes", "stack-backups");
     assertThat(selectedFor("agent/docker/src/test/java/io/swarmd/agent/docker/RealRegistryTest.java"))
         .containsExactly("images", "newer-engine");
     assertThat(selectedFor("testing/faults/src/test/java/io/swarmd/faults/UpgradeSoakTest.java"))

@@ -3,7 +3,9 @@ package io.swarmd.agent.docker;
 import com.github.dockerjava.api.command.HealthState;
 import com.github.dockerjava.api.command.HealthStateLog;
 import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.model.ContainerConfig;
 import com.github.dockerjava.api.model.ExposedPort;
+import com.github.dockerjava.api.model.HealthCheck;
 import com.github.dockerjava.api.model.Ports;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineRefusal;
@@ -22,6 +24,7 @@ import java.util.Set;
 /** The state of a container, as returned by one call to the Engine. */
 record Container(InspectContainerResponse inspected) {
 
+  private static final int DEFAULT_HEALTH_RETRIES = 3;
   private static final int OUTPUT_MAX = 256;
   /** The exit code that Docker gives a container that ran when the machine went down. */
   private static final int LOST_WITH_MACHINE = 255;
@@ -115,12 +118,23 @@ record Container(InspectContainerResponse inspected) {
   }
 
   boolean isUnhealthy() {
-    return health().equals("unhealthy");
+    return health().equals("unhealthy") && !awaitsCheckAfterPause();
+  }
+
+  /** Docker calls a container unhealthy from a pause until its next successful check, however few have failed. */
+  boolean awaitsCheckAfterPause() {
+    if (!health().equals("unhealthy") || hasEnded()) {
+      return false;
+    }
+    int retries = Optional.ofNullable(inspected.getConfig()).map(ContainerConfig::getHealthcheck).map(HealthCheck::getRetries)
+        .filter(count -> count > 0).orElse(DEFAULT_HEALTH_RETRIES);
+    Integer failures = inspected.getState().getHealth().getFailingStreak();
+    return failures != null && failures < retries;
   }
 
   /** Whether the health check has not reported a result yet. */
   boolean isBeingChecked() {
-    return health().equals("starting");
+    return health().equals("starting") || awaitsCheckAfterPause();
   }
 
   ContainerStatus status() {

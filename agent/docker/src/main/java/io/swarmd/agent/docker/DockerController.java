@@ -417,6 +417,10 @@ final class DockerController implements TaskController {
         engineLosses = losses;
         watchExit(container);
         watchHealth(container, false);
+        if (container.awaitsCheckAfterPause()) {
+          // No event follows if its checks fail from now on, as its status stays the same.
+          context.events().wakeUpSoon(taskId());
+        }
         recordStatus(container);
         requireSocket(container);
         reconnect(container);

@@ -35,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -305,7 +306,7 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
     try (var engine = new io.swarmd.agent.docker.engine.Engine(ENGINES.get("b").address());
         VolumeMoves moves = new VolumeMoves(engine)) {
       moves.open(records("b"));
-      VolumeSteps steps = new VolumeSteps(engine, moves, null);
+      VolumeSteps steps = new VolumeSteps(engine, moves, Optional.empty(), null);
       VolumeStepCall step = VolumeStepCall.newBuilder().setVolume(volume).setRun(run).build();
       return await().atMost(RealEngine.TIMEOUT).until(() -> steps.handle(step), VolumeStepAnswer::getDone);
     }

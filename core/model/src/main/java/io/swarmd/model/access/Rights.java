@@ -4,6 +4,8 @@ import io.swarmd.api.Annotations;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.User;
 import io.swarmd.model.service.Stack;
+import io.swarmd.model.sticky.SlotVolumes;
+import io.swarmd.model.sticky.VolumeNames;
 import java.util.List;
 import java.util.Optional;
 
@@ -62,5 +64,11 @@ public record Rights(Optional<Policy> policy, boolean admin, boolean operator, b
   /** As {@link #owns}, for a service that may have been removed. */
   public boolean ownsService(String name, String stack) {
     return admin || owns(Annotations.newBuilder().setName(name).putLabels(Stack.LABEL, stack).build());
+  }
+
+  /** Whether a directory, as {@code STACK:PATH}, is one that the stack may mount for this user. */
+  public boolean mayMount(String directory) {
+    return admin() || teamOf(VolumeNames.owner(directory)).stream().flatMap(team -> team.getAllow().getMountsList().stream())
+        .map(SlotVolumes::plainPath).anyMatch(SlotVolumes.plainPath(VolumeNames.source(directory))::equals);
   }
 }

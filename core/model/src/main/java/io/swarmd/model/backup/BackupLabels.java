@@ -26,13 +26,23 @@ public final class BackupLabels {
   public static final String HOW = "swarmd.backup.how";
   public static final String MAX_DOWNTIME = "swarmd.backup.max-downtime";
   public static final List<String> ALL = List.of(SCHEDULE, TO, KEEP, HOW, MAX_DOWNTIME);
+  /** These two are labels of services, as bind mounts have none. They list the targets of mounts. */
+  public static final String EXCLUDED_MOUNTS = "swarmd.backup.exclude";
+  public static final String LIVE_MOUNTS = "swarmd.backup.live";
+
   public static final String STOP = "stop";
   public static final String LIVE = "live";
+  public static final String PAUSE = "pause";
+  public static final String LIVE_HINT =
+      "unless it holds a database, back it up without a pause, with the label " + LIVE_MOUNTS + " of its service";
   /** How late a scheduled backup may start. */
   public static final Duration MAX_START_DELAY = Duration.ofHours(1);
 
-  private static final String DEFAULT_KEEP = "7d,4w";
+  static final String DEFAULT_KEEP = "7d,4w";
+  static final String KEEP_HINT =
+      "write how many to keep, as in 10, or how many hourly, daily, weekly, monthly and yearly ones, as in 24h,7d,4w,6m,1y";
   private static final Duration DEFAULT_MAX_DOWNTIME = Duration.ofMinutes(10);
+  private static final Duration DEFAULT_MAX_PAUSE = Duration.ofSeconds(10);
   private static final int MAX_LENGTH = 4000;
 
   private BackupLabels() {}
@@ -83,22 +93,37 @@ public final class BackupLabels {
       return Optional.of(TO + ": write a name from \"swarmctl backup target ls\"");
     }
     if (RetentionPolicy.parse(plan.getKeep()).isEmpty()) {
-      return Optional.of(KEEP + ": write how many to keep, as in 10, or how many hourly, daily, weekly, monthly and yearly "
-          + "ones, as in 24h,7d,4w,6m,1y");
+      return Optional.of(KEEP + ": " + KEEP_HINT);
     }
     if (mount.getVolumeOptions().containsLabels(MAX_DOWNTIME) && parseDowntime(plan).isEmpty()) {
       return Optional.of(MAX_DOWNTIME + ": write a positive duration, such as 30s or 10m");
     }
     if (plan.getHow().length() > MAX_LENGTH || ExecJob.words(plan.getHow()).isEmpty()) {
-      return Optional.of(HOW + ": write " + STOP + ", " + LIVE + " or a command that prints a dump");
+      return Optional.of(HOW + ": write " + PAUSE + ", " + STOP + ", " + LIVE + " or a command that prints a dump");
     }
     if (mount.getType() != Mount.Type.VOLUME || !VolumeNames.followsHome(mount, service)
         || VolumeNames.mounted(mount, service.getAnnotations(), 1).isEmpty()) {
       return Optional.of(SCHEDULE
           + ": only named local volumes with a home can be backed up, and this volume cannot have a home");
     }
-    return !isDump(plan) && mount.getVolumeOptions().getDriverConfig().containsOptions("device")
-        ? Optional.of(HOW + ": a volume with the option device needs a dump command") : Optional.empty();
+    return !isDump(plan) && hasOwnFileSystem(mount)
+        ? Optional.of(HOW + ": a volume with the option device needs a dump command, unless it binds a directory")
+        : Optional.empty();
+  }
+
+  /** Whether the Engine mounts a disk or a tmpfs for the volume, so that only its containers see the files. */
+  public static boolean hasOwnFileSystem(Mount mount) {
+    return mount.getVolumeOptions().getDriverConfig().containsOptions("device") && !bindsDirectory(mount);
+  }
+
+  public static boolean bindsDirectory(Mount mount) {
+    return VolumeNames.boundDirectory(mount.getVolumeOptions().getDriverConfig().getOptionsMap()).isPresent();
+  }
+
+  /** Whether managers before 0.7 would skip one of the service's backups, or take its mode for a command. */
+  public static boolean needsSeventhRelease(ServiceSpec service) {
+    return service.getTask().getContainer().getMountsList().stream().filter(BackupLabels::isSet)
+        .anyMatch(mount -> pausesTasks(plan(mount)) || (bindsDirectory(mount) && !isDump(plan(mount))));
   }
 
   /** @throws InvalidScheduleException unless the plan is from {@link #of} */
@@ -109,7 +134,15 @@ public final class BackupLabels {
   }
 
   public static boolean isDump(VolumeBackupPlan plan) {
-    return !plan.getHow().equals(STOP) && !plan.getHow().equals(LIVE);
+    return isCommand(plan.getHow());
+  }
+
+  public static boolean isCommand(String how) {
+    return !List.of(STOP, LIVE, PAUSE).contains(how);
+  }
+
+  public static boolean pausesTasks(VolumeBackupPlan plan) {
+    return plan.getHow().equals(PAUSE);
   }
 
   public static boolean stopsTasks(VolumeBackupPlan plan) {
@@ -117,7 +150,7 @@ public final class BackupLabels {
   }
 
   public static Duration maxDowntime(VolumeBackupPlan plan) {
-    return parseDowntime(plan).orElse(DEFAULT_MAX_DOWNTIME);
+    return parseDowntime(plan).orElse(pausesTasks(plan) ? DEFAULT_MAX_PAUSE : DEFAULT_MAX_DOWNTIME);
   }
 
   private static Optional<Duration> parseDowntime(VolumeBackupPlan plan) {

@@ -17,6 +17,8 @@ public final class SnapshotTags {
   private static final String SWARM = "swarm=";
   private static final String IDENTITY = "identity=";
   private static final String GENERATION = "generation=";
+  private static final String STACK = "stack=";
+  private static final String RUN = "run=";
   private static final String SIZE = "size=";
 
   private SnapshotTags() {}
@@ -29,6 +31,9 @@ public final class SnapshotTags {
     }
     if (!call.getSwarmId().isEmpty()) {
       snapshot.addTags(SWARM + call.getSwarmId());
+    }
+    if (!call.getStack().isEmpty()) {
+      snapshot.addTags(STACK + call.getStack()).addTags(RUN + call.getRun().getId());
     }
     stamp.ifPresent(its -> snapshot.addTags(IDENTITY + its.getIdentity()).addTags(GENERATION + its.getGeneration()));
     return snapshot;

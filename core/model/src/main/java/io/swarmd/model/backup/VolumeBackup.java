@@ -13,7 +13,9 @@ import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.record.InternalResources;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.schedule.PlannedTimes;
+import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.Durations;
 import io.swarmd.model.time.WireTime;
@@ -54,6 +56,19 @@ public final class VolumeBackup {
 
   public static String id(String volume) {
     return KIND + VolumeHome.id(volume).substring(VolumeHome.KIND.length());
+  }
+
+  /** The volume that a restore fills. That of a directory begins with the stack's name too, and so has the same owner. */
+  public static String spareName(String volume, String timestamp) {
+    if (!VolumeNames.isDirectory(volume)) {
+      return volume + BEFORE + timestamp;
+    }
+    return volume.substring(0, volume.indexOf(':')) + "_directory-" + SlotVolumes.hash(volume) + BEFORE + timestamp;
+  }
+
+  /** Whether managers before 0.7 would fail to continue the run. */
+  public static boolean needsSeventhRelease(VolumeBackupState state) {
+    return VolumeNames.isDirectory(state.getVolume()) || BackupLabels.pausesTasks(state.getRun().getPlan());
   }
 
   /** The id of a snapshot, as restic lists it. */
@@ -195,7 +210,7 @@ public final class VolumeBackup {
     String program = VisibleText.value(command.getFirst().replaceFirst("(?s)([=\\s]).*", "$1..."));
     return "program " + program + (!CANNOT_RUN.contains(exitCode) ? ""
         : ", or one that it calls, was not found or cannot run (the other values of " + BackupLabels.HOW + " are "
-            + BackupLabels.STOP + " and " + BackupLabels.LIVE + ")")
+            + BackupLabels.PAUSE + ", " + BackupLabels.STOP + " and " + BackupLabels.LIVE + ")")
         + ": " + ReasonCode.DUMP_FAILED + exitCode + (errors.isBlank() ? "" : ": " + errors.strip().replaceAll("\\s+", " "));
   }
 

@@ -7,6 +7,7 @@ import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
 import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.BackupKeys;
+import io.swarmd.api.v1.BackupPolicy;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.DoorKeys;
 import io.swarmd.api.v1.DoorSettings;
@@ -21,6 +22,7 @@ import io.swarmd.api.v1.SwarmBackupState;
 import io.swarmd.api.v1.WebhookSettings;
 import io.swarmd.api.v1.WebhookState;
 import io.swarmd.model.access.Policy;
+import io.swarmd.model.backup.BackupPolicies;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
@@ -75,6 +77,8 @@ public record InternalRecord(String key, Class<? extends Message> type, Optional
           "the backup state of a volume: use 'swarmctl volume backup' or 'swarmctl volume restore'").needs(Need.BACKUPS),
       resource(SwarmBackupRecord.EXTENSION, payload(SwarmBackupState.getDefaultInstance()), Visibility.ADMINS,
           "the backup state of the swarm: see 'swarmctl cluster backups'"),
+      resource(BackupPolicies.EXTENSION, payload(BackupPolicy.getDefaultInstance()), Visibility.ADMINS,
+          "the backup policy: use 'swarmctl backup enable' or 'swarmctl backup disable'").needs(Need.STACK_BACKUPS),
       resource(PruneRecord.EXTENSION, payload(PrunedImages.getDefaultInstance()), Visibility.ADMINS,
           "the list of pruned images: see 'swarmctl image pruned'"),
       resource(StackRecord.EXTENSION, payload(StackHistory.getDefaultInstance()), Visibility.ADMINS,

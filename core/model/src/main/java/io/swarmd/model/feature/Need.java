@@ -18,6 +18,7 @@ import io.swarmd.api.v1.TeamQuota;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.TargetSecrets;
+import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.label.Label;
@@ -64,6 +65,8 @@ public record Need(Release release, String feature) {
 
   public static final Need BACKUPS = new Need(Release.FOURTH, "a backup to a target");
 
+  public static final Need STACK_BACKUPS = new Need(Release.SEVENTH, "a backup of a stack, of a directory or in pause mode");
+
   /** An older leader would write to it, and prune it. */
   public static final Need READ_ONLY_TARGET = new Need(Release.FIFTH, "a read-only backup target");
 
@@ -91,6 +94,8 @@ public record Need(Release release, String feature) {
       case Secret secret when hasLoadBalancerSettings(secret) -> Optional.of(LOAD_BALANCER);
       case Volume volume when !((Volume) before).hasSpec() ->
           third("cluster volume " + volume.getSpec().getAnnotations().getName());
+      case Resource resource when VolumeBackup.of(resource).filter(VolumeBackup::needsSeventhRelease).isPresent() ->
+          Optional.of(STACK_BACKUPS);
       case Resource resource when resource.getId().equals(Policy.ID) -> ofPolicy(Policy.of(resource).message());
       default -> Optional.empty();
     };
@@ -128,6 +133,10 @@ public record Need(Release release, String feature) {
   /** The feature that a new spec's labels require. Those of the previous spec are not new, so a rollback is always possible. */
   public static Optional<Need> ofLabels(Service before, ServiceSpec spec) {
     Annotations requested = spec.getAnnotations();
+    if (BackupLabels.needsSeventhRelease(spec) && !BackupLabels.needsSeventhRelease(before.getSpec())
+        && !BackupLabels.needsSeventhRelease(before.getPreviousSpec())) {
+      return Optional.of(STACK_BACKUPS);
+    }
     if (hasNewRouteOptions(spec) && !hasNewRouteOptions(before.getSpec()) && !hasNewRouteOptions(before.getPreviousSpec())) {
       return Optional.of(new Need(Release.FIFTH, "an option in label " + Route.LABEL + " of service " + requested.getName()));
     }

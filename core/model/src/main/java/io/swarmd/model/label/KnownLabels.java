@@ -133,11 +133,12 @@ public final class KnownLabels {
       settingForNewTasks(ContainerSetting.CREATE_HOST_PATH, "`true`, `/data`",
           "creates missing directories of all bind mounts, or of the one at `/data`").members(FREE).since(THIRD, NOBODY),
 
-      new Label(VolumeNames.UNPINNED, Target.SERVICE, "`true`, `/cache,/logs`",
+      mounts(VolumeNames.UNPINNED,
           "gives all its mounts, or those at these targets, no [home](../services/local-volumes.md#which-volumes-are-pinned)")
-          .members(FREE).since(SIXTH, NOBODY)
-          .rejectedUnless(value -> value.matches("(?i)true|false|/[^,]*+(, */[^,]*+)*+"),
-              "is not true, false or a list of paths"),
+          .since(SIXTH, NOBODY),
+      mounts(BackupLabels.EXCLUDED_MOUNTS, "leaves these mounts out of [its stack's backups](../services/stack-backups.md)")
+          .since(Release.SEVENTH, NOBODY),
+      mounts(BackupLabels.LIVE_MOUNTS, "its stack's backups read these mounts without a pause").since(Release.SEVENTH, NOBODY),
       option(ServiceOption.STOPPED, SWITCH, "stops all tasks until the label is removed")
           .since(THIRD, MANAGERS).unversioned().rejectedUnless(KnownLabels::isBoolean, "is neither true nor false"),
       schedule(Schedule.LABEL, "`0 3 * * *`", "runs the service [on a schedule](../services/schedules.md)")
@@ -212,8 +213,8 @@ public final class KnownLabels {
           "[backs it up](../services/volume-backups.md) at these times"),
       new Label(BackupLabels.TO, Target.VOLUME, "`offsite`", "the target of its backups"),
       new Label(BackupLabels.KEEP, Target.VOLUME, "`7d,4w`, `10`", "backup retention"),
-      new Label(BackupLabels.HOW, Target.VOLUME, "`stop`, `live`, `pg_dumpall -U postgres`", "backup mode or dump command"),
-      new Label(BackupLabels.MAX_DOWNTIME, Target.VOLUME, "`10m`", "how long a backup in `stop` mode may keep tasks stopped"),
+      new Label(BackupLabels.HOW, Target.VOLUME, "`pause`, `stop`, `live`, `pg_dump shop`", "backup mode or dump command"),
+      new Label(BackupLabels.MAX_DOWNTIME, Target.VOLUME, "`10m`", "how long a backup may keep tasks stopped or paused"),
       new Label(RELAY, Target.NODE, SWITCH, "forwards encrypted traffic between nodes that cannot reach each other"),
       new Label(PruneRecord.LABEL, Target.NODE, SWITCH,
           "`false` keeps [old images](../services/images.md#automatic-pruning) when its disk fills; on the cluster, "
@@ -263,6 +264,11 @@ public final class KnownLabels {
       Comparator.comparing((Label label) -> label.since()).reversed().thenComparing(Label::name);
 
   private KnownLabels() {}
+
+  private static Label mounts(String name, String help) {
+    return service(name, "`true`, `/cache,/logs`", help).members(FREE)
+        .rejectedUnless(value -> value.matches("(?i)true|false|/[^,]*+(, */[^,]*+)*+"), "is not true, false or a list of paths");
+  }
 
   private static Label service(String name, String values, String help) {
     return new Label(name, Target.SERVICE, values, help);

@@ -3,6 +3,7 @@ package io.swarmd.model.mount;
 import io.swarmd.api.Mount;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.backup.BackupWarnings;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.Sticky;
@@ -29,8 +30,8 @@ public final class MountWarnings {
   public List<String> ofDeploy(DeclaredVolumes image, boolean isNew) {
     Stream<Mount> unexpected = added().filter(mount -> image.isFound() ? !image.paths().contains(ServiceMounts.path(mount))
         : isNew || !ServiceMounts.isImplicit(mount));
-    return Stream.of(unexpected.map(this::kept), lostPaths(image).map(this::lost), withoutBackups()).flatMap(texts -> texts)
-        .toList();
+    return Stream.of(unexpected.map(this::kept), lostPaths(image).map(this::lost), withoutBackups(),
+        BackupWarnings.of(completed.spec())).flatMap(texts -> texts).toList();
   }
 
   /** For any other update. */

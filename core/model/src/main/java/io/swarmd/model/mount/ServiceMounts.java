@@ -66,8 +66,7 @@ public record ServiceMounts(ServiceSpec spec) {
   }
 
   private static boolean backsUpFiles(Map<String, String> labels) {
-    String how = labels.getOrDefault(BackupLabels.HOW, BackupLabels.STOP).strip();
-    return how.equals(BackupLabels.STOP) || how.equals(BackupLabels.LIVE);
+    return !BackupLabels.isCommand(labels.getOrDefault(BackupLabels.HOW, BackupLabels.STOP).strip());
   }
 
   static Map<String, String> backupLabels(Mount mount) {

@@ -37,6 +37,7 @@ public enum NextStep {
   // Volumes and backups.
   CHECK_PLUGIN("check the CSI plugin %s"),
   RESTORE_ELSEWHERE("bring node %s back, or restore a backup on another node"),
+  RESTORE_BACKUP("if %s is lost, restore the backup of %s: swarmctl volume restore %s --target %s --node NODE"),
   FIND_COPIES("find its copies and backups: swarmctl volume ls"),
   RETRY_BACKUP("fix the cause, then: swarmctl volume backup %s"),
   CHECK_DESTINATION("check that the destination is reachable and has free space"),

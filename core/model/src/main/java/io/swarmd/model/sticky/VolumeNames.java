@@ -122,8 +122,13 @@ public final class VolumeNames {
   }
 
   public static boolean hasOptedOut(Mount mount, ServiceSpec service) {
-    String targets = service.getAnnotations().getLabelsOrDefault(UNPINNED, "");
-    return hasOptedOut(mount) || targets.equalsIgnoreCase("true") || (!targets.isEmpty() && Stream.of(targets.split(",", -1))
+    return hasOptedOut(mount) || isListed(mount, service, UNPINNED);
+  }
+
+  /** Whether a label of the service is true, or lists the mount's target. */
+  public static boolean isListed(Mount mount, ServiceSpec service, String label) {
+    String targets = service.getAnnotations().getLabelsOrDefault(label, "");
+    return targets.equalsIgnoreCase("true") || (!targets.isEmpty() && Stream.of(targets.split(",", -1))
         .anyMatch(target -> SlotVolumes.plainPath(target.strip()).equals(SlotVolumes.plainPath(mount.getTarget()))));
   }
 

@@ -16,7 +16,8 @@ class VolumeBackupTest {
   @Test
   void failedDumpNamesItsProgramAndNothingElseLeavesTheSwarm() {
     assertThat(VolumeBackup.dumpFailure(List.of("stopped"), 126, "")).isEqualTo("program stopped, or one that it calls, was not "
-        + "found or cannot run (the other values of swarmd.backup.how are stop and live): the dump command ended with 126");
+        + "found or cannot run (the other values of swarmd.backup.how are pause, stop and live): "
+        + "the dump command ended with 126");
     String failed = VolumeBackup.dumpFailure(List.of("mysqldump", "-phunter2"), 1, "wrong\nhunter2\n");
     assertThat(failed).endsWith("1: wrong hunter2");
     assertThat(VisibleFields.withoutOutput(failed)).isEqualTo("program mysqldump: the dump command ended with 1");

@@ -9,6 +9,7 @@ import io.swarmd.backups.volume.BackedUpVolumes;
 import io.swarmd.identity.file.DurableFile;
 import io.swarmd.identity.file.FileFailure;
 import io.swarmd.identity.lock.UnlockKey;
+import io.swarmd.model.backup.BackupPolicies;
 import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.VolumeBackup;
@@ -43,6 +44,7 @@ public record BackupKeeper(Path directory, Function<BackupTarget, Restic> restic
   /** The tag of the snapshots in a target, and the one file in each. */
   private static final String TAG = "--tag=swarm";
   private static final String FILE = "swarm.backup";
+  private static final int RETAINED_DAYS = 30;
   private static final DateTimeFormatter NAME =
       DateTimeFormatter.ofPattern("'swarm-'uuuuMMdd-HHmmss'.backup'").withZone(ZoneOffset.UTC);
   private static final Pattern OWN = Pattern.compile("swarm-\\d{8}-\\d{6}\\.backup");
@@ -103,8 +105,10 @@ public record BackupKeeper(Path directory, Function<BackupTarget, Restic> restic
     there.prepare();
     there.save(FILE, output -> write(frames, output), host, TAG);
     try {
-      there.run("forget", "--quiet", "--prune", "--group-by=host", "--keep-last=" + SwarmBackupRecord.RETAINED_BACKUPS, host,
-          TAG);
+      // Each deploy adds one then, and a day of deploys must not displace those from before it.
+      int days = view.get(Table.RESOURCE, BackupPolicies.ID).isPresent() ? RETAINED_DAYS : 0;
+      there.run("forget", "--quiet", "--prune", "--group-by=host", "--keep-last=" + SwarmBackupRecord.RETAINED_BACKUPS,
+          "--keep-daily=" + days, host, TAG);
     } catch (Restic.Failure failure) {
       // A volume's backup may lock the repository for hours. The next run cleans up.
       if (failure.reason() != Restic.Reason.LOCKED) {

@@ -2,15 +2,20 @@ package io.swarmd.backups.swarm;
 
 import static io.swarmd.model.backup.SwarmBackupRecord.id;
 
+import com.google.protobuf.Timestamp;
 import io.swarmd.api.Resource;
 import io.swarmd.api.v1.BackupPlace;
+import io.swarmd.api.v1.BackupPolicy;
 import io.swarmd.api.v1.KeptBackups;
+import io.swarmd.api.v1.StackRevision;
 import io.swarmd.api.v1.SwarmBackupState;
 import io.swarmd.backups.target.Targets;
 import io.swarmd.model.access.Policy;
+import io.swarmd.model.backup.BackupPolicies;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.stack.StackRecord;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Change;
@@ -26,6 +31,7 @@ import io.swarmd.store.control.Reconciler;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.group.ManagerGroup.Member;
 import io.swarmd.store.release.UpgradeGate;
+import io.swarmd.store.stack.StoredStacks;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -84,7 +90,29 @@ public final class SwarmBackups extends Reconciler<String> {
   @Override
   public boolean isWokenBy(Change<?> change, StoreView after) {
     return change.id().equals(KEY) || change.id().equals(Policy.ID) || TargetSecrets.is(change.object())
-        || UpgradeGate.isChangedBy(change);
+        || UpgradeGate.isChangedBy(change) || change.id().equals(BackupPolicies.ID)
+        || (change.id().startsWith(StackRecord.id("")) && after.get(Table.RESOURCE, BackupPolicies.ID).isPresent());
+  }
+
+  /** When the backup policy was last changed, or a stack that it covers was deployed. */
+  private static Optional<Instant> lastChange(StoreView view) {
+    Optional<Resource> stored = view.get(Table.RESOURCE, BackupPolicies.ID);
+    if (stored.isEmpty()) {
+      return Optional.empty();
+    }
+    BackupPolicy policy = BackupPolicies.read(stored);
+    Stream<Timestamp> deploys = StoredStacks.all(view)
+        .filter(stack -> BackupPolicies.planOf(policy, stack.getStack()).isPresent())
+        .flatMap(stack -> stack.getRevisionsList().stream())
+        .filter(revision -> revision.getState() == StackRevision.State.SUCCEEDED).map(StackRevision::getEndedAt);
+    return Stream.concat(deploys, Stream.of(stored.get().getMeta().getUpdatedAt())).map(WireTime::instant)
+        .max(Comparator.naturalOrder());
+  }
+
+  /** A time in the future is from a wrong clock, and would cause one backup after another. */
+  private static boolean isOutdated(BackupPlace place, Optional<Instant> change, Instant now) {
+    return place.getNodeId().isEmpty()
+        && change.filter(time -> time.isAfter(WireTime.instant(place.getTriedAt())) && !time.isAfter(now)).isPresent();
   }
 
   @Override
@@ -107,7 +135,8 @@ public final class SwarmBackups extends Reconciler<String> {
     }
     Optional<Resource> stored = view.get(Table.RESOURCE, SwarmBackupRecord.ID);
     SwarmBackupState before = SwarmBackupRecord.read(stored);
-    if (before.getPlacesCount() == 0 && before.getRequests() == 0 && now.isBefore(first)) {
+    Optional<Instant> lastChange = lastChange(view);
+    if (before.getPlacesCount() == 0 && before.getRequests() == 0 && lastChange.isEmpty() && now.isBefore(first)) {
       enqueueAt(KEY, first);
       return;
     }
@@ -127,7 +156,7 @@ public final class SwarmBackups extends Reconciler<String> {
     enqueueAt(KEY, now.plus(CHECK_INTERVAL));
     after.getPlacesList().stream().filter(place -> !runs.containsKey(id(place))).forEach(place -> {
       Instant next = SwarmBackupRecord.nextAttempt(place, after.getRequests(), now);
-      if (next.isAfter(now)) {
+      if (next.isAfter(now) && !isOutdated(place, lastChange, now)) {
         enqueueAt(KEY, next);
       } else {
         begin(place, after.getRequests(), now);

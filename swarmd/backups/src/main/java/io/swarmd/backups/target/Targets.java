@@ -3,6 +3,7 @@ package io.swarmd.backups.target;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.Team;
 import io.swarmd.model.backup.TargetSecrets;
+import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
@@ -27,7 +28,7 @@ public final class Targets {
 
   /** The name of the team that has a target or a volume of this name; empty for the admins. */
   public static String team(String name, StoreView view) {
-    return Teams.policy(view).flatMap(policy -> policy.ownerOfName(name)).map(Team::getName).orElse("");
+    return Teams.policy(view).flatMap(policy -> policy.ownerOf(VolumeNames.owner(name))).map(Team::getName).orElse("");
   }
 
   /** Those that get the backups of the swarm, which contain everyone's secrets. */

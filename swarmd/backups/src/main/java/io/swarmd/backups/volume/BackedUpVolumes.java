@@ -10,6 +10,7 @@ import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.backups.target.Targets;
 import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.backup.BackupPolicies;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.release.Release;
@@ -38,9 +39,8 @@ public final class BackedUpVolumes {
 
   /** For {@code volume ls}; empty if there is nothing to report. */
   public static String status(String volume, StoreView view, Instant now) {
-    int end = volume.lastIndexOf(VolumeBackup.BEFORE);
     return state(volume, view).map(state -> status(state, view, now))
-        .or(() -> end < 0 ? Optional.empty() : state(volume.substring(0, end), view).stream()
+        .or(() -> !volume.contains(VolumeBackup.BEFORE) ? Optional.empty() : states(view).stream()
             .flatMap(state -> state.getReplacedList().stream()).filter(data -> data.getVolume().equals(volume)).findFirst()
             .filter(_ -> Homes.named(volume, view).isEmpty())
             .map(data -> "left by a restore, stays until " + Instant.ofEpochSecond(data.getUntil().getSeconds())))
@@ -72,8 +72,17 @@ public final class BackedUpVolumes {
     return view.find(Index.RESOURCE_BY_KIND, Index.kindKey(VolumeBackup.KIND));
   }
 
-  /** The labels of the most recently changed service. A team that may only mount the volume is ignored. */
+  /** That of its labels, or else of the backup policy. */
   public static Optional<VolumeBackupPlan> plan(String volume, StoreView view) {
+    return labeledPlan(volume, view).or(() -> hasPolicy(view) ? StackData.of(volume, view).policyPlan() : Optional.empty());
+  }
+
+  static boolean hasPolicy(StoreView view) {
+    return view.get(Table.RESOURCE, BackupPolicies.ID).isPresent();
+  }
+
+  /** The labels of the most recently changed service. A team that may only mount the volume is ignored. */
+  static Optional<VolumeBackupPlan> labeledPlan(String volume, StoreView view) {
     return view.find(Index.SERVICE_BY_BACKUP, volume).stream().filter(service -> belongsToOwner(service, volume, view))
         .max(Comparator.comparingLong((Service service) -> service.getSpecVersion().getIndex()).thenComparing(Service::getId))
         .map(service -> BackupLabels.of(service.getSpec()).get(volume));
@@ -131,9 +140,19 @@ public final class BackedUpVolumes {
     if (target.get().getReadOnly()) {
       return Optional.of("target " + target.get().getName() + " is read-only");
     }
-    return Homes.named(volume, view).isEmpty()
-        ? Optional.of("it has no home: run \"swarmctl volume home " + volume + " NODE\"")
-        : home(volume, view).flatMap(BackedUpVolumes::withoutRestic);
+    boolean isNew = BackupLabels.pausesTasks(plan) || (!BackupLabels.isDump(plan) && StackData.of(volume, view).isHostPath());
+    return Homes.named(volume, view).isEmpty() ? Optional.of(noHome(volume))
+        : home(volume, view).flatMap(node -> withoutRestic(node).or(() -> beforeSeventh(node).filter(_ -> isNew)));
+  }
+
+  static String noHome(String volume) {
+    return "it has no home: run \"swarmctl volume home " + volume + " NODE\"";
+  }
+
+  /** Such a node has neither the pause mode nor host paths, and needs the readers stopped too. */
+  static Optional<String> beforeSeventh(Node node) {
+    return Release.SEVENTH.isUnknownTo(node.getDescription())
+        ? Optional.of("node " + Release.nameWithVersion(node) + " needs swarmd 0.7 for this: upgrade it") : Optional.empty();
   }
 
   public static Optional<String> withoutRestic(Node node) {

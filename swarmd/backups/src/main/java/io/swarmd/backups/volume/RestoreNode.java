@@ -9,6 +9,7 @@ import io.swarmd.model.access.TeamNodes;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -36,10 +37,11 @@ final class RestoreNode {
     if (NodeFitness.down(node)) {
       throw Refusal.failedPrecondition("node " + NodeName.of(node) + " is down");
     }
-    BackedUpVolumes.withoutRestic(node).ifPresent(why -> {
+    boolean isHostPath = StackData.of(volume, view).isHostPath();
+    BackedUpVolumes.withoutRestic(node).or(() -> BackedUpVolumes.beforeSeventh(node).filter(_ -> isHostPath)).ifPresent(why -> {
       throw Refusal.failedPrecondition(why);
     });
-    if (Teams.policy(view).flatMap(rules -> rules.ownerOfName(volume))
+    if (Teams.policy(view).flatMap(rules -> rules.ownerOf(VolumeNames.owner(volume)))
         .filter(team -> !TeamNodes.constraints(team).stream().allMatch(constraint -> constraint.matches(node))).isPresent()) {
       throw Refusal.failedPrecondition("node " + NodeName.of(node) + " is not available to team " + Targets.team(volume, view));
     }

@@ -7,6 +7,7 @@ import io.swarmd.api.v1.VolumeStepAnswer;
 import io.swarmd.api.v1.VolumeStepCall;
 import io.swarmd.dispatcher.connection.NodeRpc;
 import io.swarmd.dispatcher.move.NodeVolumeCalls;
+import io.swarmd.model.sticky.VolumeNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +27,11 @@ public record RpcBackupNodes(NodeRpc rpc) implements BackupNodes {
 
   @Override
   public CompletableFuture<Optional<VolumeCopy>> find(String nodeId, String volume) {
-    return new NodeVolumeCalls(rpc).query(List.of(nodeId), LocalVolumesCall.newBuilder().addNames(volume).build())
+    LocalVolumesCall.Builder call = LocalVolumesCall.newBuilder().addNames(volume);
+    if (VolumeNames.isDirectory(volume)) {
+      call.addPaths(volume);
+    }
+    return new NodeVolumeCalls(rpc).query(List.of(nodeId), call.build())
         .thenApply(answers -> answers.get(nodeId).getVolumesList().stream().findFirst());
   }
 

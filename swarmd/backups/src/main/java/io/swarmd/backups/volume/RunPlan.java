@@ -13,8 +13,8 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.home.MountedVolumes;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * Describes what a backup or a restore would do. Pure.
@@ -28,8 +28,12 @@ record RunPlan(String volume, StoreView visible) {
     ChangePlan.Builder plan = ChangePlan.newBuilder().addChanges("Uploads "
         + (BackupLabels.isDump(settings) ? "a dump" : "the files") + " of " + volume + " to " + settings.getTarget() + ".");
     if (BackupLabels.stopsTasks(settings)) {
-      downtime("for the last part of the upload, at most " + Durations.format(BackupLabels.maxDowntime(settings)))
+      downtime(StackData.of(volume, visible).writers(),
+          "for the last part of the upload, at most " + Durations.format(BackupLabels.maxDowntime(settings)))
           .ifPresent(plan::addWarnings);
+    } else if (BackupLabels.pausesTasks(settings)) {
+      plan.addChanges("Its writers are paused for the end of a local copy, at most "
+          + Durations.format(BackupLabels.maxDowntime(settings)) + ".");
     } else {
       plan.addChanges("Its tasks keep running.");
     }
@@ -47,16 +51,16 @@ record RunPlan(String volume, StoreView visible) {
             + (snapshot.hasSize() ? " (" + Amounts.bytes(snapshot.getSize()) + ")." : "."))
         .addChanges("The current files are kept for a day: \"swarmctl volume restore --undo " + volume + "\" puts them back.")
         .addWarnings("The volume loses what was written after this backup.");
-    downtime("after the download, while the files are exchanged").ifPresent(plan::addWarnings);
+    downtime(MountedVolumes.users(volume, visible).stream().map(Table.SERVICE::objectName).toList(),
+        "after the download, while the files are exchanged").ifPresent(plan::addWarnings);
     if (SnapshotTags.isForeign(snapshot, swarmId)) {
       plan.addWarnings("This backup is from another swarm, " + SnapshotTags.swarm(snapshot) + ".");
     }
     return plan.build();
   }
 
-  private Optional<String> downtime(String when) {
-    String users =
-        MountedVolumes.users(volume, visible).stream().map(Table.SERVICE::objectName).collect(Collectors.joining(", "));
+  private static Optional<String> downtime(List<String> services, String when) {
+    String users = String.join(", ", services);
     return users.isEmpty() ? Optional.empty() : Optional.of("Downtime: the tasks of " + users + " stop " + when + ".");
   }
 }

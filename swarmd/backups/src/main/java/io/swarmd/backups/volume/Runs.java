@@ -220,13 +220,14 @@ final class Runs {
     }
     if (before.isForgotten() || before.nodeId().equals(node.getId())) {
       undo.setName(spare).setNodeId(node.getId()).setNodeName(NodeName.of(node));
-    } else {
+    } else if (!StackData.of(volume, view).isHostPath()) {
+      // Files outside the Engine's directory are never deleted.
       view.get(Table.NODE, before.nodeId()).ifPresent(old -> state.addReplacedBuilder().setNodeId(old.getId()).setVolume(volume)
           .setUntil(WireTime.timestamp(now.plus(RETENTION))).setAway(NodeFitness.down(old)));
     }
     state.setUndo(undo);
     // The data was replaced, so a copy left by a move must not count as an older version of it.
-    VolumeHome home = stored.map(before::forgotten).orElse(before).on(node);
+    VolumeHome home = stored.map(before::forgotten).orElse(before).on(node).withToCreate(false);
     return Records.putting(view, Table.RESOURCE, (answer.hasStamp() ? home.confirmed(answer.getStamp()) : home).resource(stored));
   }
 

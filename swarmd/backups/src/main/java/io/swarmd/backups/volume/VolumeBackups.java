@@ -4,6 +4,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.VolumeBackupPlan;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
@@ -11,11 +12,14 @@ import io.swarmd.api.v1.VolumeRun.Step;
 import io.swarmd.api.v1.VolumeStepAnswer;
 import io.swarmd.api.v1.VolumeStepCall;
 import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.backup.BackupPolicies;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Change;
@@ -29,6 +33,7 @@ import io.swarmd.store.control.AsyncCall;
 import io.swarmd.store.control.CallPolicy;
 import io.swarmd.store.control.CallResult;
 import io.swarmd.store.control.Reconciler;
+import io.swarmd.store.home.Homes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -92,8 +97,8 @@ public final class VolumeBackups extends Reconciler<String> {
     pendingSteps.clear();
     volumeByTarget.clear();
     view.all(Table.SERVICE).forEach(service -> BackupLabels.of(service.getSpec()).keySet().forEach(this::enqueue));
+    all(view).forEach(this::enqueue);
     BackedUpVolumes.states(view).forEach(state -> {
-      enqueue(state.getVolume());
       if (usesTarget(state.getRun())) {
         volumeByTarget.put(state.getRun().getPlan().getTarget(), state.getVolume());
       }
@@ -112,25 +117,34 @@ public final class VolumeBackups extends Reconciler<String> {
   private static List<String> volumesOf(Change<?> change, StoreView after) {
     Object old = change instanceof Change.Updated<?> updated ? updated.old() : change.object();
     return switch (change.object()) {
-      case Service service when change.wasOrIs(Service.class, any -> !BackupLabels.of(any.getSpec()).isEmpty()) ->
-          Stream.of((Service) old, service).flatMap(any -> BackupLabels.of(any.getSpec()).keySet().stream()).toList();
-      case Resource resource when !Teams.changesPolicy(change) -> VolumeBackup.of(resource)
-          .or(() -> VolumeHome.of(resource).flatMap(home -> BackedUpVolumes.state(home.name(), after)))
-          .map(VolumeBackupState::getVolume).stream().toList();
+      case Service service when change.wasOrIs(Service.class, any -> !VolumeWriter.mounts(any.getSpec()).isEmpty()) ->
+          Stream.of((Service) old, service).flatMap(any -> volumesOf(any.getSpec(), after)).toList();
+      case Resource resource when !Teams.changesPolicy(change) && !resource.getId().equals(BackupPolicies.ID) ->
+          VolumeBackup.of(resource).map(VolumeBackupState::getVolume).or(() -> VolumeHome.of(resource).map(VolumeHome::name)
+              .filter(name -> BackedUpVolumes.hasPolicy(after) || BackedUpVolumes.state(name, after).isPresent()))
+              .stream().toList();
       case Resource _ -> all(after);
-      case Node node when hasRestic(node) != hasRestic((Node) old) || NodeFitness.down(node) != NodeFitness.down((Node) old)
+      case Node node when !abilities(node).equals(abilities((Node) old))
           || after.get(Table.NODE, node.getId()).isEmpty() -> all(after);
       case Secret secret when TargetSecrets.is(secret) -> all(after);
       default -> List.of();
     };
   }
 
-  private static boolean hasRestic(Node node) {
-    return node.getDescription().getEngine().containsLabels(VolumeBackup.RESTIC_LABEL);
+  private static Stream<String> volumesOf(ServiceSpec service, StoreView view) {
+    return Stream.concat(BackupLabels.of(service).keySet().stream(), !BackedUpVolumes.hasPolicy(view) ? Stream.empty()
+        : VolumeNames.of(service).stream().filter(name -> Homes.named(name, view).isPresent()));
+  }
+
+  /** All that backups depend on. */
+  private static List<Object> abilities(Node node) {
+    return List.of(node.getDescription().getEngine().containsLabels(VolumeBackup.RESTIC_LABEL),
+        node.getDescription().getRelease(), NodeFitness.down(node));
   }
 
   private static List<String> all(StoreView view) {
-    return BackedUpVolumes.states(view).stream().map(VolumeBackupState::getVolume).toList();
+    return Stream.concat(BackedUpVolumes.states(view).stream().map(VolumeBackupState::getVolume),
+        BackedUpVolumes.hasPolicy(view) ? Homes.all(view).stream().map(VolumeHome::name) : Stream.empty()).toList();
   }
 
   @Override
@@ -152,7 +166,8 @@ public final class VolumeBackups extends Reconciler<String> {
     }
     Reviews.dropRemovedTargets(state, view);
     Runs.plan(state, view, now).ifPresent(next -> enqueueAt(volume, next));
-    if (!state.hasPlan() && !state.hasRun() && state.getReplacedCount() == 0) {
+    boolean isProtected = state.hasSaved() && Homes.named(volume, view).isPresent();
+    if (!state.hasPlan() && !state.hasRun() && state.getReplacedCount() == 0 && !isProtected) {
       Instant forgotten = Instant.ofEpochSecond(Math.max(state.getLastBackup().getEnded().getSeconds(),
           state.getLastRestore().getEnded().getSeconds())).plus(HOUR);
       if (!now.isBefore(forgotten)) {
@@ -225,7 +240,7 @@ public final class VolumeBackups extends Reconciler<String> {
 
   /** The node has no work in this step, so the leader may end the run. */
   private List<Unit.Write> stop(VolumeBackupState.Builder state, Node node, StoreView view, Instant now) {
-    VolumeTasks users = VolumeTasks.of(state.getVolume(), node.getId(), view);
+    VolumeTasks users = VolumeTasks.of(state.getVolume(), node.getId(), view).stoppedBy(state.getRun(), node);
     if (NodeFitness.down(node)) {
       setUnreachable(state, true, now);
       Runs.finish(state, "node " + NodeName.of(node) + " is down", now);
@@ -260,7 +275,7 @@ public final class VolumeBackups extends Reconciler<String> {
     if (state.getRun().hasUnreachableSince() && !run.getCancelReason().isEmpty() && !swapsOnHome(volume, run, view)) {
       Runs.abandon(state, run.getCancelReason(), now);
     } else if (call.isReady() && !NodeFitness.down(node)) {
-      VolumeStepCall request = request(state, node, view, now);
+      VolumeStepCall request = StepRequests.of(state, node, view, now);
       call.start(now, () -> nodes.step(request));
     }
     return List.of();
@@ -276,23 +291,5 @@ public final class VolumeBackups extends Reconciler<String> {
     return run.getStep() == Step.FETCH && run.getCancelReason().isEmpty()
         && Optional.ofNullable(volumeByTarget.get(target)).flatMap(other -> BackedUpVolumes.state(other, view))
             .filter(other -> Reviews.isAt(Step.TIDY, target, other.getRun())).isPresent();
-  }
-
-  private static VolumeStepCall request(VolumeBackupState.Builder state, Node node, StoreView view, Instant now) {
-    String volume = state.getVolume();
-    VolumeRun run = state.getRun();
-    // An older node would start the step again if any field of the run changed.
-    VolumeStepCall.Builder call = VolumeStepCall.newBuilder().setVolume(volume).setSwarmId(BackedUpVolumes.swarmId(view))
-        .setRun(BackedUpVolumes.isOlder(node) ? VolumeBackup.stepOf(run) : run).setClaim(Runs.claim(volume, view));
-    BackedUpVolumes.target(volume, run, view)
-        .filter(target -> VolumeBackup.isRestore(run) || !target.getReadOnly()).ifPresent(call::setTarget);
-    VolumeTasks.of(volume, node.getId(), view).forDump().ifPresent(task -> call.setTaskId(task.getId()));
-    if (run.getStep() == Step.SAVE && run.hasStopDeadline()) {
-      Instant deadline = WireTime.instant(run.getStopDeadline());
-      call.setDowntimeLeft(WireTime.span(now.isBefore(deadline) ? Duration.between(now, deadline) : Duration.ZERO));
-    } else if (run.getStep() == Step.TIDY) {
-      Reviews.request(call, state, view, now);
-    }
-    return call.build();
   }
 }

@@ -1,12 +1,16 @@
 package io.swarmd.backups.volume;
 
-import com.google.protobuf.Timestamp;
+import static io.swarmd.backups.volume.RunRequests.begin;
+import static io.swarmd.backups.volume.RunRequests.put;
+import static io.swarmd.backups.volume.RunRequests.source;
+import static io.swarmd.backups.volume.RunRequests.state;
+import static io.swarmd.backups.volume.RunRequests.target;
+
 import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Node;
-import io.swarmd.api.Resource;
 import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.ChangePlan;
@@ -32,23 +36,17 @@ import io.swarmd.model.backup.SnapshotHistory;
 import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.feature.Need;
-import io.swarmd.model.id.ObjectId;
-import io.swarmd.model.node.NodeFitness;
-import io.swarmd.model.node.NodeName;
 import io.swarmd.model.release.Release;
+import io.swarmd.model.sticky.HostPaths;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.text.VisibleText;
-import io.swarmd.model.time.WireTime;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.restic.Restic;
-import io.swarmd.store.Records;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
-import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.access.StoredPolicy;
 import io.swarmd.store.release.UpgradeGate;
-import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Collections;
@@ -63,8 +61,6 @@ import java.util.function.Function;
 public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsImplBase {
 
   private static final DateTimeFormatter STAMP = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS").withZone(ZoneOffset.UTC);
-  /** Each uses the volume's size in disk space for a day. */
-  private static final int MAX_REPLACED = 20;
   private static final int MAX_NAME_LENGTH = 220;
 
   private final Environment environment;
@@ -92,9 +88,27 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
     checkOwn("source_volume", source(request));
   }
 
+  /** For the calls that read or write files on a node. Members have only the paths that they could mount. */
+  private void checkFilesAreOwn(VolumeBackupRequest request) {
+    checkOwn(request);
+    String volume = request.getVolume();
+    if (!VolumeNames.isDirectory(volume)) {
+      return;
+    }
+    String path = VolumeNames.source(volume);
+    if (HostPaths.isSystem(path) || path.matches(".*/\\.\\.?(/.*)?")) {
+      throw Refusal.invalidArgument("volume: " + VisibleText.value(path) + " is not a directory with an application's data");
+    }
+    Optional<User> user = CallingUser.current();
+    if (!policy.rightsOf(user, store.view()).mayMount(volume)) {
+      throw Refusal.denied(user.orElseThrow(), "use the directory " + VisibleText.value(path) + ": it is not in allow.mounts");
+    }
+  }
+
   private void checkOwn(String field, String volume) {
-    if (!VolumeNames.isValid(volume) || VolumeNames.isDirectory(volume) || volume.length() > MAX_NAME_LENGTH) {
-      throw Refusal.invalidArgument(field + ": '" + VisibleText.value(volume) + "' is not the name of a local volume");
+    if (!VolumeNames.isValid(volume) || (!VolumeNames.isDirectory(volume) && volume.length() > MAX_NAME_LENGTH)) {
+      throw Refusal.invalidArgument(field + ": '" + VisibleText.value(volume) + "' is not the name of a local volume"
+          + (volume.contains("/") ? ": write a directory as STACK:PATH, as \"swarmctl backup ls\" does" : ""));
     }
     Optional<User> user = CallingUser.current();
     if (!policy.rightsOf(user, store.view()).owns(VolumeNames.owner(volume))) {
@@ -103,21 +117,8 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
     }
   }
 
-  private static String source(VolumeBackupRequest request) {
-    return request.getSourceVolume().isEmpty() ? request.getVolume() : request.getSourceVolume();
-  }
-
   private boolean isAdmin() {
     return policy.rightsOf(CallingUser.current(), store.view()).admin();
-  }
-
-  /** @param adminReads whether the admins' targets count too. They have the backups from before a team got the volume. */
-  private static BackupTarget target(VolumeBackupRequest request, boolean adminReads, StoreView view) {
-    String volume = request.getVolume();
-    String name = !request.getTarget().isEmpty() ? request.getTarget()
-        : BackedUpVolumes.plan(source(request), view).map(VolumeBackupPlan::getTarget).orElse("");
-    return BackedUpVolumes.target(volume, name, view).or(() -> BackedUpVolumes.targetOf("", name, view).filter(_ -> adminReads))
-        .orElseThrow(() -> Refusal.failedPrecondition(BackedUpVolumes.noTarget(volume, name, view)));
   }
 
   @Override
@@ -126,63 +127,21 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
   }
 
   private Function<Transaction, VolumeRun> backUp(VolumeBackupRequest request) {
-    checkOwn(request);
-    VolumeRun.Builder run = newRun();
-    return tx -> {
-      Transaction all = Calls.unfiltered(tx);
-      VolumeBackupPlan plan = BackedUpVolumes.plan(request.getVolume(), all).map(VolumeBackupPlan::toBuilder)
-          .orElse(VolumeBackupPlan.newBuilder().setHow(BackupLabels.STOP))
-          .setTarget(target(request, false, all).getName()).build();
-      Optional<String> lostHome = BackedUpVolumes.home(request.getVolume(), all).filter(NodeFitness::down)
-          .map(home -> "node " + NodeName.of(home) + " is down");
-      BackedUpVolumes.obstacle(request.getVolume(), plan, all).or(() -> lostHome).ifPresent(why -> {
-        throw Refusal.failedPrecondition("cannot back up volume " + request.getVolume() + ": " + why);
-      });
-      return begin(all, request.getVolume(), run.setPlan(plan).build());
-    };
+    checkFilesAreOwn(request);
+    VolumeRun run = newRun().build();
+    // Earlier releases stopped the tasks of a volume without labels.
+    String mode = VolumeNames.isDirectory(request.getVolume()) ? BackupLabels.PAUSE : BackupLabels.STOP;
+    return tx -> RunRequests.backUp(Calls.unfiltered(tx), request, mode, run);
   }
 
   private VolumeRun.Builder newRun() {
-    Timestamp now = WireTime.timestamp(environment.now());
-    return VolumeRun.newBuilder().setId(ObjectId.next(environment.random())).setBegan(now).setStepBegan(now);
-  }
-
-  private static VolumeBackupState.Builder state(StoreView all, String volume) {
-    return Records.get(all, Table.RESOURCE, VolumeBackup.id(volume)).flatMap(VolumeBackup::of).map(VolumeBackupState::toBuilder)
-        .orElse(VolumeBackupState.newBuilder().setVolume(volume));
-  }
-
-  private static VolumeBackupState put(Transaction all, VolumeBackupState.Builder state) {
-    Optional<Resource> stored = all.get(Table.RESOURCE, VolumeBackup.id(state.getVolume()));
-    Records.put(all, Table.RESOURCE, VolumeBackup.resource(state.build(), stored));
-    return state.build();
-  }
-
-  private static VolumeRun begin(Transaction all, String volume, VolumeRun run) {
-    VolumeBackupState.Builder state = state(all, volume);
-    if (state.hasRun()) {
-      if (!preempts(run, state.getRun())) {
-        throw Refusal.failedPrecondition("volume " + volume + " is busy: " + VolumeBackup.status(state.build(), Instant.EPOCH)
-            + ": wait, or run \"swarmctl volume cancel " + volume + "\"");
-      }
-      Runs.abandon(state, VolumeBackup.CANCELLED, WireTime.instant(run.getBegan()));
-    }
-    if (run.getStep() == VolumeRun.Step.FETCH && state.getReplacedCount() >= MAX_REPLACED) {
-      throw Refusal.failedPrecondition("volume " + volume + " was restored too often within a day");
-    }
-    return put(all, state.setRun(run)).getRun();
-  }
-
-  /** A restore replaces a queued backup, and a run on another node that is lost. */
-  private static boolean preempts(VolumeRun next, VolumeRun current) {
-    return VolumeBackup.isRestore(next) && (current.getStep() == VolumeRun.Step.WAIT
-        || (current.hasUnreachableSince() && !current.getNodeId().equals(next.getNodeId())));
+    return RunRequests.newRun(environment);
   }
 
   @Override
   public void restoreVolume(VolumeBackupRequest request, StreamObserver<VolumeRun> observer) {
     calls.writeAsync(observer, () -> {
-      checkOwn(request);
+      checkFilesAreOwn(request);
       VolumeRun.Builder run = newRestore(request);
       boolean isAdmin = isAdmin();
       return visible -> {
@@ -197,7 +156,7 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
   private VolumeRun.Builder newRestore(VolumeBackupRequest request) {
     String volume = request.getVolume();
     return newRun().setStep(VolumeRun.Step.FETCH).setSourceVolume(source(request).equals(volume) ? "" : source(request))
-        .setSpare(volume + VolumeBackup.BEFORE + STAMP.format(environment.now()));
+        .setSpare(VolumeBackup.spareName(volume, STAMP.format(environment.now())));
   }
 
   private static VolumeRun restore(VolumeBackupRequest request, VolumeRun.Builder run, ListVolumeBackupsResponse list,
@@ -272,7 +231,7 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
   @Override
   public void undoVolumeRestore(VolumeBackupRequest request, StreamObserver<VolumeRun> observer) {
     calls.write(observer, () -> {
-      checkOwn(request);
+      checkFilesAreOwn(request);
       VolumeRun.Builder run = newRun().setStep(VolumeRun.Step.STOP);
       return tx -> {
         Transaction all = Calls.unfiltered(tx);

@@ -1,13 +1,16 @@
 package io.swarmd.backups.volume;
 
 import io.swarmd.api.Mount;
+import io.swarmd.api.Node;
 import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.VolumeBackupPlan;
+import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.sticky.VolumeHome;
@@ -18,6 +21,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.access.Teams;
+import io.swarmd.store.backup.VolumeRuns;
 import io.swarmd.store.home.Homes;
 import java.util.Comparator;
 import java.util.List;
@@ -39,7 +43,16 @@ record VolumeTasks(String volume, List<Task> tasks, StoreView view) {
 
   private static Stream<Mount> mounts(Task task, String volume, StoreView view) {
     return task.getSpec().getContainer().getMountsList().stream()
-        .filter(mount -> Homes.of(task, mount, view).filter(home -> home.name().equals(volume)).isPresent());
+        .filter(mount -> Homes.of(task, mount, view).filter(home -> VolumeRuns.affects(volume, home.name())).isPresent());
+  }
+
+  /** Those that a run has to stop. Readers do not disturb a backup. */
+  VolumeTasks stoppedBy(VolumeRun run, Node node) {
+    if (VolumeBackup.isRestore(run) || BackedUpVolumes.beforeSeventh(node).isPresent()) {
+      return this;
+    }
+    return new VolumeTasks(volume,
+        tasks.stream().filter(task -> !mounts(task, volume, view).allMatch(Mount::getReadonly)).toList(), view);
   }
 
   /** Stopping would lose a job's work or a copy, and an update would count it as a failure. */

@@ -6,6 +6,7 @@ import io.swarmd.model.access.Policy;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -33,7 +34,7 @@ final class StoppedBackups {
   }
 
   private static Optional<String> warning(Policy policy, String volume, List<String> targets) {
-    Optional<Team> owner = policy.ownerOfName(volume);
+    Optional<Team> owner = policy.ownerOf(VolumeNames.owner(volume));
     if (targets.isEmpty() || targets.stream().map(policy::ownerOfName).anyMatch(owner::equals)) {
       return Optional.empty();
     }

@@ -12,7 +12,7 @@ public enum Port {
       "docker.swarmkit.v1.LogBroker", "swarmd.v1.Waiting", "swarmd.v1.Capacity", "swarmd.v1.Access",
       "swarmd.v1.AuditReports", "swarmd.v1.VolumeHomes", "swarmd.v1.BackupTargets", "swarmd.v1.Routes",
       "swarmd.v1.Problems", "swarmd.v1.Statuses", "swarmd.v1.Evacuations",
-      "swarmd.v1.SwarmBackups", "swarmd.v1.VolumeBackups", "swarmd.v1.Plans", "swarmd.v1.Stacks",
+      "swarmd.v1.SwarmBackups", "swarmd.v1.VolumeBackups", "swarmd.v1.StackBackups", "swarmd.v1.Plans", "swarmd.v1.Stacks",
       "swarmd.v1.ConnectionRequests", "swarmd.v1.ImageSources", "swarmd.v1.UsageReports", "swarmd.v1.Usage")),
 
   REMOTE(Set.of("docker.swarmkit.v1.CA", "docker.swarmkit.v1.NodeCA", "docker.swarmkit.v1.Dispatcher",

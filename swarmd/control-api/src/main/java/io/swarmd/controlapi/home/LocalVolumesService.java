@@ -28,7 +28,6 @@ import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.service.Stack;
-import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.sticky.VolumeNames;
@@ -136,7 +135,7 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
       List<String> requested = all ? List.of()
           : names.stream().filter(name -> rights.admin() || !VolumeNames.isDirectory(name)).toList();
       LocalVolumesCall call = LocalVolumesCall.newBuilder().addAllNames(requested).setMeasure(request.getMeasure())
-          .addAllPaths(names.stream().filter(name -> VolumeNames.isDirectory(name) && mayInspect(name, rights)).toList()).build();
+          .addAllPaths(names.stream().filter(name -> VolumeNames.isDirectory(name) && rights.mayMount(name)).toList()).build();
       queryNodes(call, view, response, answers).stream().filter(copy -> all
               ? visible.test(copy.getName()) && (copy.hasStamp() || VolumeNames.isLocal(copy.getDriver(), copy.getOptionsMap()))
               : names.contains(copy.getName()))
@@ -163,13 +162,6 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
       response.addVolumes(volume);
     }
     return response.build();
-  }
-
-  /** Members learn only about the paths that their stack may mount. */
-  private static boolean mayInspect(String directory, Rights rights) {
-    return rights.admin() || rights.teamOf(VolumeNames.owner(directory)).stream()
-        .flatMap(team -> team.getAllow().getMountsList().stream()).map(SlotVolumes::plainPath)
-        .anyMatch(SlotVolumes.plainPath(VolumeNames.source(directory))::equals);
   }
 
   private static void addPaths(LocalVolume.Builder directory, Map<String, NodeVolumes> answers, StoreView view) {

@@ -17,8 +17,10 @@ import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.backup.SafeBackup;
 import io.swarmd.store.home.Homes;
 import io.swarmd.store.home.PinnedVolume;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,7 +38,16 @@ public final class LocalVolumeStatuses {
   }
 
   static ObjectStatus of(PinnedVolume volume, StoreView all, StoreView visible) {
-    return named(volume.name(), state(volume, all), visible);
+    ObjectStatus.Builder status = state(volume, all);
+    if (status.getLevel() == Level.WARNING && isLost(volume, all)) {
+      SafeBackup.of(volume.name(), all).ifPresent(backup -> status.setNextStep(NextStep.RESTORE_BACKUP.text(
+          volume.home().nodeName(), backup.time().truncatedTo(ChronoUnit.SECONDS), volume.name(), backup.target())));
+    }
+    return named(volume.name(), status, visible);
+  }
+
+  private static boolean isLost(PinnedVolume volume, StoreView view) {
+    return view.get(Table.NODE, volume.home().nodeId()).filter(node -> !NodeFitness.down(node)).isEmpty();
   }
 
   private static ObjectStatus.Builder state(PinnedVolume volume, StoreView view) {
@@ -62,8 +73,7 @@ public final class LocalVolumeStatuses {
     }
     if (NodeFitness.down(node.get())) {
       return unavailable("its node " + nodeName + " is down").setCause(StatusRules.causedByNode(nodeId))
-          .setNextStep((VolumeNames.isDirectory(volume.name()) ? NextStep.BRING_NODE_BACK : NextStep.RESTORE_ELSEWHERE)
-              .text(nodeName));
+          .setNextStep(NextStep.RESTORE_ELSEWHERE.text(nodeName));
     }
     if (volume.isCarried(view)) {
       return StateName.MOVING.with(Level.PROGRESS, "its data is being copied from " + nodeName);

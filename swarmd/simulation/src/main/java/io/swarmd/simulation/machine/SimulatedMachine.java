@@ -92,6 +92,10 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener, Wa
     return tasks.values().stream().anyMatch(task -> task.runsWith(volume));
   }
 
+  public boolean writes(String volume) {
+    return tasks.values().stream().anyMatch(task -> task.writes(volume));
+  }
+
   /** Responds to a manager's query for local volumes. */
   public NodeVolumes listVolumes(LocalVolumesCall call) {
     try {

@@ -8,6 +8,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.v1.CountedRequests;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.model.rollout.ErrorCounters;
+import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.store.home.Homes;
 import java.time.Duration;
 import java.util.Optional;
@@ -54,6 +55,10 @@ public final class SimulatedTask implements TaskController {
 
   boolean isRunning() {
     return phase == Phase.RUNNING;
+  }
+
+  boolean writes(String volume) {
+    return isRunning() && VolumeWriter.of(task).stream().anyMatch(writer -> writer.sources().contains(volume));
   }
 
   boolean runsWith(String volume) {

@@ -57,6 +57,11 @@ public final class SimulatedVolumeBackups implements BackupNodes, SnapshotLister
     /** Whether a task runs with the volume. */
     boolean isInUse(String nodeId, String volume);
 
+    /** Whether such a task may write to it. */
+    default boolean isWritten(String nodeId, String volume) {
+      return isInUse(nodeId, volume);
+    }
+
     /** Whether the node runs. If not, it neither responds nor completes a step. */
     boolean isUp(String nodeId);
 
@@ -175,7 +180,8 @@ public final class SimulatedVolumeBackups implements BackupNodes, SnapshotLister
     if (errors.containsKey(run.getStep())) {
       return Optional.of(errors.get(run.getStep()));
     }
-    if (VolumeBackup.holdsTasks(run) && disks.isInUse(run.getNodeId(), call.getVolume())) {
+    if (VolumeBackup.holdsTasks(run) && (VolumeBackup.isRestore(run) ? disks.isInUse(run.getNodeId(), call.getVolume())
+        : disks.isWritten(run.getNodeId(), call.getVolume()))) {
       return Optional.of("a container runs with the volume");
     }
     return switch (run.getStep()) {

@@ -14,6 +14,7 @@ import io.swarmd.api.v1.PrepareDeployRequest;
 import io.swarmd.api.v1.PrepareDeployResponse;
 import io.swarmd.api.v1.User;
 import io.swarmd.backups.BackupsFeature;
+import io.swarmd.backups.volume.StackBackupsService;
 import io.swarmd.controlapi.access.AccessService;
 import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.home.LocalVolumesService;
@@ -156,7 +157,7 @@ abstract class AdvisedSwarm {
         new ArrayList<>(new AlertsFeature(new Observer() { }::webhookIsCalled, board()).services(manager));
     services.addAll(List.of(leader.control().orElseThrow(), leader.homes().orElseThrow(), leader.stacks().orElseThrow(),
         leader.volumeBackups(backups).orElseThrow(), new RoutesService(manager, proxyReports()), new EmptyPreparation(),
-        new AccessService(environment, store(), leader.members(), Runnable::run),
+        new StackBackupsService(manager), new AccessService(environment, store(), leader.members(), Runnable::run),
         new LocalVolumesService(environment, store(), leader.members(), Runnable::run,
             (_, _) -> CompletableFuture.completedFuture(Map.of()), (_, _) -> "")));
     return new SimulatedSwarmctl(environment, services, user)
@@ -214,6 +215,13 @@ abstract class AdvisedSwarm {
 
   LocalStore store() {
     return leader().store().orElseThrow();
+  }
+
+  void delete(Table<?> table, String id) {
+    var _ = store().update(tx -> {
+      tx.delete(table, id);
+      return id;
+    });
   }
 
   void advance(int seconds) {

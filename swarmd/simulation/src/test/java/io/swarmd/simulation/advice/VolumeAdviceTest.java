@@ -9,15 +9,19 @@ import io.swarmd.api.v1.User;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.TargetSecrets;
+import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.status.NextStep;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.simulation.storage.Disks;
 import io.swarmd.simulation.storage.StorageBehavior;
 import io.swarmd.store.Table;
+import io.swarmd.store.backup.SafeBackup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +38,17 @@ class VolumeAdviceTest extends AdvisedSwarm {
 
   @Test
   void lostHome() {
+    Instant time = SafeBackup.of(VOLUME, store().view()).orElseThrow().time().truncatedTo(ChronoUnit.SECONDS);
+    cluster.crash(node("w1"), true);
+    String advice = awaitAdvice(NextStep.RESTORE_BACKUP, "w1", time, VOLUME, "offsite");
+
+    swarmctl(advice.replaceFirst(".*swarmctl ", "").replace("NODE", "manager-2 --force"));
+    swarmctl("node rm w1");
+  }
+
+  @Test
+  void lostHomeWithoutAKnownBackup() {
+    delete(Table.RESOURCE, VolumeBackup.id(VOLUME));
     cluster.crash(node("w1"), true);
     awaitAdvice(NextStep.RESTORE_ELSEWHERE, "w1");
     swarmctl("volume restore --force --node manager-2 " + VOLUME);

@@ -41,6 +41,11 @@ public class MachineVolumes implements SimulatedVolumeBackups.Disks {
   }
 
   @Override
+  public boolean isWritten(String nodeId, String volume) {
+    return nodes.apply(nodeId).machine().writes(volume);
+  }
+
+  @Override
   public boolean isUp(String nodeId) {
     return nodes.apply(nodeId).isRunning();
   }

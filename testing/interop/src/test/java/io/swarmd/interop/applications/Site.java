@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -159,6 +160,12 @@ public final class Site implements AutoCloseable {
   /** Creates an empty file, which is deleted with the swarm. */
   public Path newFile(String prefix) throws IOException {
     return Files.createTempFile(directory, prefix, "");
+  }
+
+  /** The same for a directory, which any user of a container can write to. */
+  public Path newDirectory(String prefix) throws IOException {
+    Path created = Files.createTempDirectory(directory, prefix);
+    return Files.setPosixFilePermissions(created, PosixFilePermissions.fromString("rwxrwxrwx"));
   }
 
   /** Removes the stack, so that it takes no CPU time from other tests. */

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -29,7 +30,7 @@ public final class ContainerEvents implements AutoCloseable {
   private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(2));
   private static final Duration POLL_PAUSE = Duration.ofSeconds(1);
   /** The event names of Docker and those of Podman. */
-  private static final String[] EVENTS = {"start", "die", "died", "destroy", "remove", "health_status"};
+  private static final String[] EVENTS = {"start", "die", "died", "destroy", "remove", "health_status", "unpause"};
 
   private final Engine engine;
   private final String label;
@@ -157,6 +158,11 @@ public final class ContainerEvents implements AutoCloseable {
   /** Checks all conditions for a task. */
   public void wakeUp(String taskId) {
     watches.getOrDefault(taskId, Set.of()).forEach(Watch::wakeUp);
+  }
+
+  /** The same after a moment, for a change that has no event. */
+  public void wakeUpSoon(String taskId) {
+    CompletableFuture.delayedExecutor(POLL_PAUSE.toMillis(), TimeUnit.MILLISECONDS).execute(() -> wakeUp(taskId));
   }
 
   /**

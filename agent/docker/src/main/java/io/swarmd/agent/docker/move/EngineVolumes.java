@@ -14,6 +14,7 @@ import io.swarmd.api.v1.VolumeListing;
 import io.swarmd.http.HttpHead;
 import io.swarmd.http.HttpMessages;
 import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.sticky.VolumeNames;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -63,8 +64,9 @@ final class EngineVolumes {
   /** The ids of the helpers that are in use. */
   private final Set<String> helpers = ConcurrentHashMap.newKeySet();
 
-  /** @param isLocal false if a driver or its options put the files somewhere else than on this node's disk */
-  record Volume(String name, String directory, String createdAt, Map<String, String> labels, boolean isLocal) {}
+  /** @param isLocal false if a driver or its options put the files somewhere else than in the Engine's directory */
+  record Volume(String name, String directory, String createdAt, Map<String, String> labels, boolean isLocal,
+      Map<String, String> options) {}
 
   /** A container that mounts a volume. */
   record User(String id, String name, boolean isRunning, JsonNode labels) {
@@ -102,18 +104,29 @@ final class EngineVolumes {
   }
 
   Optional<Volume> find(String name) {
+    if (VolumeNames.isDirectory(name)) {
+      return Optional.empty();
+    }
     return EngineRefusal.ifFound(() -> engine.json("/volumes/" + encoded(name))).map(found -> {
-      Map<String, String> labels = new TreeMap<>();
-      found.path("Labels").properties().forEach(label -> labels.put(label.getKey(), label.getValue().asText()));
-      return new Volume(name, found.path("Mountpoint").asText(), found.path("CreatedAt").asText(), labels,
-          found.path("Driver").asText().equals("local") && !found.path("Options").has("device"));
+      boolean hasLocalDriver = found.path("Driver").asText().equals("local");
+      return new Volume(name, found.path("Mountpoint").asText(), found.path("CreatedAt").asText(), texts(found.path("Labels")),
+          hasLocalDriver && !found.path("Options").has("device"), hasLocalDriver ? texts(found.path("Options")) : Map.of());
     });
+  }
+
+  private static Map<String, String> texts(JsonNode object) {
+    Map<String, String> texts = new TreeMap<>();
+    object.properties().forEach(property -> texts.put(property.getKey(), property.getValue().asText()));
+    return texts;
   }
 
   /** Returns the existing volume, with its own labels, if there is one. */
   Volume create(String name, Map<String, String> labels) {
     // Podman before 5.2 gives a volume to the user of its first container, unless the volume was created with an owner.
-    Map<String, String> options = isPodman() ? Map.of("o", "uid=0") : Map.of();
+    return create(name, labels, isPodman() ? Map.of("o", "uid=0") : Map.of());
+  }
+
+  Volume create(String name, Map<String, String> labels, Map<String, String> options) {
     engine.ask(client ->
         client.createVolumeCmd().withName(name).withDriver("local").withDriverOpts(options).withLabels(labels).exec());
     return find(name).orElseThrow(() -> new IllegalStateException("the volume was removed"));

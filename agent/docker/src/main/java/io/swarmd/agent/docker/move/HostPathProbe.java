@@ -143,6 +143,11 @@ final class HostPathProbe {
     return mountOf(real).map(fields -> unescape(fields[1])).orElse("/");
   }
 
+  Optional<String> mountPointBelow(Path real) {
+    return mounts.stream().map(line -> line.split(" ", -1)).filter(fields -> fields.length > 2)
+        .map(fields -> unescape(fields[1])).filter(point -> point.startsWith(real + "/")).findFirst();
+  }
+
   /** The deepest mount counts, and the last of several at one path. */
   private Optional<String[]> mountOf(Path real) {
     return mounts.stream().map(line -> line.split(" ", -1))

@@ -48,6 +48,15 @@ public final class MountedDisks {
     }
   }
 
+  /** @throws IOException while a directory is empty, and the disk that it was on is missing */
+  void requireMounted(Path directory) throws IOException {
+    try {
+      check(directory, HostPathProbe.ofThisMachine());
+    } catch (TemporaryFailure missing) {
+      throw new IOException(missing.getMessage(), missing);
+    }
+  }
+
   void check(Path directory, HostPathProbe machine) throws IOException {
     Path record = records.resolve(Sha256.hex(directory.toString()).substring(0, NAME_LENGTH));
     String previous = Files.exists(record) ? Files.readString(record) : "/";

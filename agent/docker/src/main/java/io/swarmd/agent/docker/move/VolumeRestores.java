@@ -6,6 +6,7 @@ import io.swarmd.agent.system.SystemCalls;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.api.v1.VolumeStepAnswer;
+import io.swarmd.api.v1.VolumeStepCall;
 import io.swarmd.identity.file.Directories;
 import io.swarmd.identity.file.DurableFile;
 import io.swarmd.model.backup.VolumeBackup;
@@ -29,21 +30,29 @@ final class VolumeRestores {
 
   private final VolumeMoves moves;
   private final VolumeDirectories directories;
+  private final HostPathRestores hostPaths;
 
-  VolumeRestores(Engine engine, VolumeMoves moves) {
+  VolumeRestores(Engine engine, VolumeMoves moves, Optional<MountedDisks> disks) {
     this.moves = moves;
+    this.hostPaths = new HostPathRestores(engine, moves, disks);
     this.directories = new VolumeDirectories(engine, moves.volumes());
   }
 
-  void fetch(String name, VolumeRun run, Restic restic) throws IOException {
+  void fetch(VolumeStepCall call, Restic restic) throws IOException {
+    VolumeRun run = call.getRun();
     restic.cancellation().check();
+    Optional<DataFiles> hostPath = directories.hostPath(call);
+    if (hostPath.isPresent()) {
+      hostPaths.requireRestorable(hostPath.get());
+    }
     moves.exclusively(run.getSpare(), () -> {
       Path spare = directories.of(moves.volumes().create(run.getSpare(), Map.of()));
-      VolumeExchange exchange = new VolumeExchange(spare.resolveSibling(name), spare);
-      if (exchange.hasSwapped(run.getId()) || exchange.isPrepared(run.getId()) || exchange.isAborted(run.getId())) {
+      VolumeExchange exchange = new VolumeExchange(hostPath.isPresent() ? spare : spare.resolveSibling(call.getVolume()), spare);
+      if (exchange.hasSwapped(run.getId()) || exchange.isPrepared(run.getId()) || exchange.isAborted(run.getId())
+          || new HostPathExchange(spare, exchange.download(), run.getId()).phase() != HostPathExchange.Phase.NEW) {
         return;
       }
-      Optional<Volume> present = moves.volumes().find(name);
+      Optional<Volume> present = moves.volumes().find(call.getVolume()).filter(_ -> hostPath.isEmpty());
       if (present.isPresent()) {
         requireExchangeable(present.get(), spare);
       }
@@ -76,11 +85,25 @@ final class VolumeRestores {
    *
    * @throws IOException if the outcome cannot be determined now
    */
-  VolumeStepAnswer swap(String name, VolumeRun run, Cancellation cancellation) throws IOException {
+  VolumeStepAnswer swap(VolumeStepCall call, Cancellation cancellation) throws IOException {
+    Optional<DataFiles> hostPath = directories.hostPath(call);
+    if (hostPath.isEmpty()) {
+      return swapVolume(call.getVolume(), call.getRun(), cancellation);
+    }
+    Optional<Volume> spare = moves.volumes().find(call.getRun().getSpare()).filter(Volume::isLocal);
+    return spare.isEmpty() ? spareMissing(call.getRun())
+        : hostPaths.swap(call, hostPath.get(), directories.of(spare.get()), cancellation);
+  }
+
+  private static VolumeStepAnswer spareMissing(VolumeRun run) {
+    return VolumeStepAnswer.newBuilder().setError("its node has no volume " + run.getSpare()).build();
+  }
+
+  private VolumeStepAnswer swapVolume(String name, VolumeRun run, Cancellation cancellation) throws IOException {
     Optional<Volume> either = moves.volumes().find(run.getSpare()).or(() -> moves.volumes().find(name))
         .or(() -> moves.volumes().find("." + run.getSpare())).filter(Volume::isLocal);
     if (either.isEmpty()) {
-      return VolumeStepAnswer.newBuilder().setError("its node has no volume " + run.getSpare()).build();
+      return spareMissing(run);
     }
     Path sibling = directories.of(either.get());
     VolumeExchange exchange = new VolumeExchange(sibling.resolveSibling(name), sibling.resolveSibling(run.getSpare()));

@@ -57,11 +57,24 @@ public final class VolumeSteps {
   /** The oldest first. Finished ones stay, so that a late call gets their result. */
   private final Map<StepKey, StartedStep> steps = new LinkedHashMap<>();
 
-  public VolumeSteps(Engine engine, VolumeMoves moves, ManagerRpc managers) {
+  public VolumeSteps(Engine engine, VolumeMoves moves, Optional<MountedDisks> disks, ManagerRpc managers) {
     this.moves = moves;
     this.managers = managers;
-    this.uploads = new VolumeUploads(engine, moves);
-    this.restores = new VolumeRestores(engine, moves);
+    this.uploads = new VolumeUploads(engine, moves, disks);
+    this.restores = new VolumeRestores(engine, moves, disks);
+  }
+
+  /** Unpauses the containers and deletes the copies of a backup that an earlier process has left. Does not block. */
+  public void removeLeftovers() {
+    Thread.ofPlatform().daemon().name("backup-leftovers").start(() -> {
+      try {
+        if (moves.isOpen()) {
+          uploads.removeLeftovers();
+        }
+      } catch (IOException | RuntimeException failure) {
+        log.debug("the next backup removes what an interrupted one has left", failure);
+      }
+    });
   }
 
   /** @throws IOException if the outcome is unknown; the leader then asks again */
@@ -103,7 +116,7 @@ public final class VolumeSteps {
   private VolumeStepAnswer run(VolumeStepCall call, Cancellation cancellation) throws IOException {
     VolumeRun run = call.getRun();
     VolumeStepAnswer answer =
-        run.getStep() == Step.SWAP ? restores.swap(call.getVolume(), run, cancellation) : runRestic(call, cancellation);
+        run.getStep() == Step.SWAP ? restores.swap(call, cancellation) : runRestic(call, cancellation);
     if (!answer.getError().isEmpty()) {
       log.warn("volume {}: {}", call.getVolume(), VisibleText.value(
           VolumeBackup.failure(run.toBuilder().setError(VisibleFields.withoutOutput(answer.getError())).build())));
@@ -119,7 +132,7 @@ public final class VolumeSteps {
       switch (call.getRun().getStep()) {
         case CHECK -> uploads.check(call, restic);
         case SAVE -> uploads.save(call, restic);
-        case FETCH -> restores.fetch(call.getVolume(), call.getRun(), restic);
+        case FETCH -> restores.fetch(call, restic);
         case TIDY -> {
           return new RepositoryUpkeep(call, restic).run();
         }

@@ -8,13 +8,17 @@ import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.TaskCommand;
 import io.swarmd.api.v1.VolumeBackupPlan;
 import io.swarmd.api.v1.VolumeStepCall;
+import io.swarmd.identity.file.Directories;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.digest.Sha256;
 import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.restic.Restic;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,20 +43,28 @@ final class VolumeUploads {
   private final Engine engine;
   private final VolumeMoves moves;
   private final VolumeDirectories directories;
+  private final Optional<MountedDisks> disks;
+  private final LocalCopies copies;
   /** By volume. If a restart loses one, SAVE reads more files but uploads no more. */
   private final Map<String, PreUpload> preUploads = new ConcurrentHashMap<>();
 
-  VolumeUploads(Engine engine, VolumeMoves moves) {
+  VolumeUploads(Engine engine, VolumeMoves moves, Optional<MountedDisks> disks) {
     this.engine = engine;
     this.moves = moves;
     this.directories = new VolumeDirectories(engine, moves.volumes());
+    this.disks = disks;
+    this.copies = new LocalCopies(engine, moves, this::files);
+  }
+
+  void removeLeftovers() throws IOException {
+    copies.removeLeftovers();
   }
 
   void check(VolumeStepCall call, Restic restic) throws IOException {
     requireClaimed(call);
     VolumeBackupPlan plan = call.getRun().getPlan();
     if (!BackupLabels.isDump(plan)) {
-      directory(call);
+      files(call);
     }
     // Under a leader before 0.5, nothing would remove the pre-upload.
     if (BackupLabels.stopsTasks(plan) && !call.getSwarmId().isEmpty()) {
@@ -68,8 +80,13 @@ final class VolumeUploads {
     }
   }
 
-  private Path directory(VolumeStepCall call) throws IOException {
-    return directories.of(directories.existing(call.getVolume()));
+  private DataFiles files(VolumeStepCall call) throws IOException {
+    requireClaimed(call);
+    DataFiles files = directories.files(call);
+    if (files.isHostPath() && disks.isPresent()) {
+      disks.get().requireMounted(files.path());
+    }
+    return files;
   }
 
   private void preUpload(VolumeStepCall call, Restic restic) throws IOException {
@@ -78,8 +95,8 @@ final class VolumeUploads {
         .map(BackupSnapshot::getId).findFirst();
     Instant began = Instant.now();
     // An earlier pre-upload, which restic would choose, is no safe parent: see BackupScan.
-    Upload upload = upload(directory(call), restic, SnapshotTags.preUpload(call),
-        Optional.of(parent.map(id -> "--parent=" + id).orElse("--force")));
+    Upload upload = upload(files(call), restic, SnapshotTags.preUpload(call),
+        List.of(parent.map(id -> "--parent=" + id).orElse("--force")));
     preUploads.put(call.getVolume(), new PreUpload(call.getRun().getBegan(), upload.snapshot(), began));
   }
 
@@ -90,10 +107,12 @@ final class VolumeUploads {
     BackupSnapshot.Builder snapshot = SnapshotTags.backup(call, moves.stamps().read(name));
     if (BackupLabels.isDump(plan)) {
       dump(call, restic, snapshot);
+    } else if (BackupLabels.pausesTasks(plan)) {
+      saveCopy(call, restic);
     } else if (BackupLabels.stopsTasks(plan)) {
       // No task starts meanwhile, even if the leader gives up.
       moves.exclusively(name, () -> {
-        moves.requireUnused(directories.existing(name));
+        files(call).requireNoWriter(engine);
         saveFiles(call, restic, snapshot);
       });
     } else {
@@ -102,13 +121,30 @@ final class VolumeUploads {
     log.info("volume {} is backed up to {}", name, plan.getTarget());
   }
 
+  private void saveCopy(VolumeStepCall call, Restic restic) throws IOException {
+    try {
+      LocalCopies.Copy copy = copies.of(call, restic.cancellation());
+      DataFiles files = new DataFiles(call.getVolume(), copy.directory().resolve(EngineVolumes.DATA), false);
+      long size = BackupScan.run(files.path(), Optional.empty(), restic.cancellation());
+      // A copy's times and inodes say nothing about what has changed.
+      Upload upload = upload(files, restic, SnapshotTags.backup(call, copy.stamp()).addTags(SnapshotTags.sizeTag(size)),
+          List.of("--force", Restic.timeOption(copy.moment())));
+      if (upload.unread().isPresent()) {
+        restic.run("forget", upload.snapshot());
+        throw upload.unread().get();
+      }
+    } finally {
+      copies.discard(call);
+    }
+  }
+
   private void saveFiles(VolumeStepCall call, Restic restic, BackupSnapshot.Builder snapshot) throws IOException {
-    Path directory = directory(call);
+    DataFiles files = files(call);
     Optional<PreUpload> parent = Optional.ofNullable(preUploads.remove(call.getVolume()))
         .filter(earlier -> earlier.runBegan().equals(call.getRun().getBegan()));
-    long size = BackupScan.run(directory.resolve(EngineVolumes.DATA), parent.map(PreUpload::began), restic.cancellation());
-    Upload upload = upload(directory, restic, snapshot.addTags(SnapshotTags.sizeTag(size)),
-        parent.map(earlier -> "--parent=" + earlier.snapshot()));
+    long size = BackupScan.run(files.path().toRealPath(), parent.map(PreUpload::began), restic.cancellation());
+    Upload upload = upload(files, restic, snapshot.addTags(SnapshotTags.sizeTag(size)),
+        parent.map(earlier -> "--parent=" + earlier.snapshot()).stream().toList());
     try {
       // The volume may have been pruned while restic read it.
       requireClaimed(call);
@@ -124,20 +160,34 @@ final class VolumeUploads {
   }
 
   /** Runs from the parent of the files, to include the owner and mode of the volume's root. */
-  private static Upload upload(Path directory, Restic restic, BackupSnapshot.Builder snapshot, Optional<String> parentOption)
+  private Upload upload(DataFiles files, Restic restic, BackupSnapshot.Builder snapshot, List<String> moreOptions)
       throws IOException {
     List<String> arguments = new ArrayList<>(List.of("backup", EngineVolumes.DATA));
     arguments.addAll(options(snapshot));
-    parentOption.ifPresent(arguments::add);
+    arguments.addAll(moreOptions);
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     try {
-      restic.run(directory, output, arguments);
+      if (files.isHostPath()) {
+        uploadHostPath(files, restic, output, arguments);
+      } else {
+        restic.run(files.path().getParent(), output, arguments);
+      }
     } catch (Restic.Failure failure) {
       return new Upload(Restic.savedSnapshot(output).filter(_ -> failure.isIncomplete()).orElseThrow(() -> failure),
           Optional.of(failure));
     }
     return new Upload(Restic.savedSnapshot(output).orElseThrow(() -> new IOException("restic reported no snapshot")),
         Optional.empty());
+  }
+
+  /** All backups have their files under {@code _data}, so restic gets a host path mounted there. */
+  private void uploadHostPath(DataFiles files, Restic restic, OutputStream output, List<String> arguments) throws IOException {
+    // restic finds the previous backup by this path.
+    Path directory = copies.root().resolve(Sha256.hex(files.name()));
+    Directories.deleteTree(directory);
+    Path data = Files.createDirectories(directory.resolve(EngineVolumes.DATA));
+    Path mountPoint = Files.isDirectory(files.path()) ? data : Files.createFile(data.resolve(DataFiles.SINGLE_FILE));
+    restic.runWithMount(files.path(), mountPoint, directory, output, arguments);
   }
 
   private static List<String> options(BackupSnapshot.Builder snapshot) {

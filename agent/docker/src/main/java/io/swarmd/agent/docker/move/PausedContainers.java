@@ -1,0 +1,83 @@
+package io.swarmd.agent.docker.move;
+
+import io.swarmd.agent.docker.engine.Engine;
+import io.swarmd.agent.docker.engine.EngineRefusal;
+import io.swarmd.identity.file.DurableFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Pauses containers for a backup. A file lists them meanwhile, so that the next process unpauses them if this one is killed.
+ * Calls block.
+ */
+record PausedContainers(Engine engine, Path list) {
+
+  private static final Logger log = LoggerFactory.getLogger(PausedContainers.class);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+  /** A container that has just stopped cannot be paused, so the caller checks which ones are. */
+  void pause(Collection<String> ids) throws IOException {
+    Files.createDirectories(list.getParent());
+    DurableFile.write(list, String.join("\n", ids).getBytes(StandardCharsets.US_ASCII), DurableFile.PRIVATE);
+    inParallel(ids, id -> engine.ask(client -> client.pauseContainerCmd(id).exec()));
+  }
+
+  /** Returns when none is paused any more, however long the Engine is away. */
+  void unpause() throws IOException {
+    if (!Files.exists(list)) {
+      return;
+    }
+    List<String> ids = Files.readAllLines(list);
+    tryUnpause(ids);
+    while (ids.stream().anyMatch(this::mayBePaused)) {
+      awaitRetry();
+      tryUnpause(ids);
+    }
+    Files.delete(list);
+  }
+
+  private void tryUnpause(List<String> ids) {
+    inParallel(ids, id -> engine.ask(client -> client.unpauseContainerCmd(id).exec()));
+  }
+
+  private boolean mayBePaused(String id) {
+    try {
+      return EngineRefusal.ifFound(() -> engine.json("/containers/" + id + "/json"))
+          .filter(container -> container.at("/State/Paused").asBoolean()).isPresent();
+    } catch (RuntimeException unanswered) {
+      log.debug("container {} may still be paused", id, unanswered);
+      return true;
+    }
+  }
+
+  static void awaitRetry() throws IOException {
+    LockSupport.parkNanos(RETRY_DELAY.toNanos());
+    if (Thread.currentThread().isInterrupted()) {
+      throw new IOException("swarmd is stopping");
+    }
+  }
+
+  /** Failures show in the containers' states. */
+  private static void inParallel(Collection<String> ids, Consumer<String> call) {
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      ids.forEach(id -> threads.execute(() -> {
+        try {
+          call.accept(id);
+        } catch (RuntimeException refused) {
+          log.debug("the Engine did not pause or unpause container {}", id, refused);
+        }
+      }));
+    }
+  }
+}

@@ -1,0 +1,154 @@
+package io.swarmd.agent.docker.capture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.swarmd.agent.system.ExtendedAttributes;
+import io.swarmd.restic.Cancellation;
+import io.swarmd.testtools.Tools;
+import io.swarmd.testtools.Waits;
+import java.io.IOException;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("longer")
+class FileCaptureTest {
+
+  /** GNU tar's view of a tree: names, types, owners, modes, times, links, extended attributes and contents. */
+  private static final String DIGEST = "tar -c --sort=name --format=posix --pax-option=exthdr.name=x,delete=atime,delete=ctime "
+      + "--numeric-owner --xattrs --xattrs-include='*' . | sha256sum; find . -printf '%p %y %m %n %T@\\n' | sort";
+
+  @TempDir
+  private Path root;
+  private Path source;
+  private final Cancellation cancellation = new Cancellation();
+
+  @BeforeEach
+  void createSource() throws IOException {
+    source = Files.createDirectory(root.resolve("source"));
+  }
+
+  private static String shell(Path directory, String script) throws IOException {
+    Process shell = new ProcessBuilder("bash", "-ec", script).directory(directory.toFile()).redirectErrorStream(true).start();
+    String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+    assertThat(shell.onExit().join().exitValue()).as(output).isZero();
+    return output;
+  }
+
+  private FileCapture copiedOnce() throws IOException {
+    FileCapture capture = new FileCapture(source, root.resolve("work"));
+    capture.livePass(cancellation);
+    return capture;
+  }
+
+  private Path finish(FileCapture capture) throws IOException {
+    capture.lastPass(cancellation);
+    capture.build(root.resolve("copy"));
+    return root.resolve("copy");
+  }
+
+  private void awaitRest(Path file) {
+    await().atMost(Waits.WAIT_TIMEOUT)
+        .until(() -> ((FileTime) Files.getAttribute(file, "unix:ctime")).toInstant().isBefore(Instant.now().minusMillis(1100)));
+  }
+
+  @Test
+  void keepsEverythingThatTarSees() throws IOException {
+    Tools.need(Tools.ROOT);
+    shell(source, """
+        mkdir -p a/b empty; echo one > a/file; ln a/file a/b/link; ln -s /etc/passwd outside; ln -s missing a/dangling
+        mkfifo pipe; mknod null c 1 3; : > nothing; echo odd > $'\\xff two\\nlines%41'; echo end > sparse; truncate -s 64M sparse
+        chown -h 4000000000:70 a/file a/b outside; chmod 6755 a/file; chmod 1730 . a/b; touch -h -d 1969-07-20 outside nothing
+        """);
+    ExtendedAttributes.write(source + "/a/file", "trusted.note", "\0\u00ff");
+    ExtendedAttributes.write(source + "/a", "trusted.empty", "");
+
+    Path copy = finish(copiedOnce());
+
+    assertThat(shell(copy, DIGEST)).isEqualTo(shell(source, DIGEST));
+    assertThat(Long.parseLong(shell(copy, "du -k sparse | cut -f1").strip())).isLessThan(64);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"echo ONE > a/file", "echo more >> a/file", "truncate -s 1 a/file", "rm -r a", "chmod 600 a/file",
+      "mv a c; mv b a", "rm -r a; echo file > a", "rm b/file; mkdir b/file; echo new > b/file/new", "ln a/file b/other",
+      "touch -r a/file time; echo ONE > a/file; touch -r time a/file", "printf x | dd of=large bs=1 seek=300000 conv=notrunc"})
+  void lastPassHasWhatChangedAfterTheCopy(String change) throws IOException {
+    shell(source, "mkdir a b; echo one > a/file; echo two > b/file; head -c 700000 /dev/urandom > large");
+    awaitRest(source.resolve("large"));
+    FileCapture capture = copiedOnce();
+
+    shell(source, change);
+
+    assertThat(shell(finish(capture), DIGEST)).isEqualTo(shell(source, DIGEST));
+  }
+
+  @Test
+  void seesWritesToMappedPagesThatWereDirtyAlready() throws IOException {
+    Path file = Files.write(source.resolve("mapped"), new byte[4096]);
+    FileCapture capture = copiedOnce();
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      MappedByteBuffer page = channel.map(FileChannel.MapMode.READ_WRITE, 0, 4096);
+      page.put(0, (byte) 1);
+      awaitRest(file);
+      capture.livePass(cancellation);
+
+      page.put(0, (byte) 2);
+
+      assertThat(Files.readAllBytes(finish(capture).resolve("mapped"))).startsWith(2);
+    }
+  }
+
+  @Test
+  void neverWritesThroughALinkOfAnEarlierPass() throws IOException {
+    Path outside = Files.createDirectory(root.resolve("outside"));
+    Files.createSymbolicLink(source.resolve("a"), outside);
+    FileCapture capture = copiedOnce();
+
+    shell(source, "rm a; mkdir a; echo text > a/file");
+
+    assertThat(finish(capture).resolve("a/file")).hasContent("text");
+    assertThat(outside).isEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"mkfifo new", "ln -s /etc/passwd new", "echo other > new"})
+  void readsNothingThatHasReplacedAListedFile(String replacement) throws IOException {
+    Path file = Files.writeString(source.resolve("file"), "text");
+    FileEntry listed = FileListing.of(file, root.resolve("errors")).entries().getFirst();
+
+    shell(source, replacement + "; mv new file");
+
+    assertThatThrownBy(() -> SourceFiles.open(RawPath.of(file), listed).close()).hasMessageContaining("was replaced");
+  }
+
+  @Test
+  void copiesASingleFile() throws IOException {
+    source = Files.writeString(source.resolve("site.db"), "rows");
+    FileCapture capture = copiedOnce();
+
+    assertThat(finish(capture)).hasContent("rows");
+    assertThat(capture.isFile()).isTrue();
+  }
+
+  @Test
+  void refusesWhatWouldFillTheDisk() throws IOException {
+    shell(source, "truncate -s " + Files.getFileStore(source).getTotalSpace() + " huge");
+
+    assertThatThrownBy(this::copiedOnce).isInstanceOf(TooLargeException.class).hasMessageContaining("its local copy needs");
+    assertThat(root.resolve("work/contents")).isEmptyDirectory();
+  }
+}

@@ -1,0 +1,55 @@
+package io.swarmd.backups.volume;
+
+import io.swarmd.api.v1.DataProtection;
+import io.swarmd.api.v1.VolumeBackupPlan;
+import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.backup.SafeBackup;
+import io.swarmd.store.home.Homes;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Describes how a volume or directory is protected. Pure. */
+final class DataProtections {
+
+  private DataProtections() {}
+
+  /** @param isOwner others get no errors, which may hold the output of a dump command */
+  static DataProtection of(StackData data, boolean isOwner, Instant now) {
+    StoreView view = data.view();
+    DataProtection.Builder row = DataProtection.newBuilder().setName(data.name()).setStack(data.stack())
+        .setNodeName(Homes.named(data.name(), view).map(VolumeHome::nodeName).orElse(""));
+    SafeBackup.of(data.name(), view)
+        .ifPresent(backup -> row.setBackupTime(WireTime.timestamp(backup.time())).setBackupTarget(backup.target()));
+    Optional<VolumeBackupPlan> plan = BackedUpVolumes.plan(data.name(), view);
+    if (plan.isEmpty()) {
+      return row.setNote(data.omission().orElse("backups are off")).build();
+    }
+    Optional<String> problem = BackedUpVolumes.obstacle(data.name(), plan.get(), view).map(why -> "cannot back up: " + why)
+        .or(() -> BackedUpVolumes.state(data.name(), view)
+            .flatMap(state -> VolumeBackup.problem(isOwner ? state : VolumeBackup.forViewers(state), now)))
+        .or(() -> targetOnHome(data, plan.get()));
+    return row.setPlan(plan.get()).setNote(problem.orElseGet(() -> cost(data, plan.get()))).build();
+  }
+
+  private static Optional<String> targetOnHome(StackData data, VolumeBackupPlan plan) {
+    String home = Runs.claim(data.name(), data.view()).getNodeId();
+    return BackedUpVolumes.target(data.name(), plan.getTarget(), data.view())
+        .filter(target -> !home.isEmpty() && target.getNodeId().equals(home))
+        .map(target -> "target " + target.getName() + " is on the same node, and would be lost with it");
+  }
+
+  private static String cost(StackData data, VolumeBackupPlan plan) {
+    String writers = String.join(", ", data.writers());
+    if (BackupLabels.pausesTasks(plan)) {
+      return "needs room for a local copy" + (writers.isEmpty() ? "" : ", and briefly pauses " + writers);
+    }
+    if (BackupLabels.stopsTasks(plan)) {
+      return writers.isEmpty() ? "" : "stops " + writers;
+    }
+    return BackupLabels.isDump(plan) ? "runs a dump command" : "reads files while they may change";
+  }
+}

@@ -1,0 +1,158 @@
+package io.swarmd.interop.applications;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.swarmd.identity.file.Directories;
+import io.swarmd.interop.Swarm;
+import io.swarmd.interop.Swarmctl;
+import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.testtools.Tools;
+import io.swarmd.testtools.engine.Output;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** Backs up real databases under writes with the default settings, restores them, and runs their own checks. */
+@Tag("soak")
+@Timeout(3600)
+@ExtendWith(SharedApplicationSwarm.class)
+@ResourceLock(value = SharedApplicationSwarm.LOCK, mode = ResourceAccessMode.READ)
+@Execution(ExecutionMode.CONCURRENT)
+class StackBackupsSoakTest {
+
+  private static final int ROUNDS = Integer.getInteger("backups.rounds", 2);
+  private static final long SEED = Long.getLong("backups.seed", 1);
+  private static final int MAX_ROWS_BEFORE_BACKUP = 200;
+
+  private static Swarmctl swarmctl;
+
+  /** Shell commands for a task. The load writes until the task stops, and the check fails if the database is damaged. */
+  private record Database(String service, String load, String count, String check) {}
+
+  @BeforeAll
+  static void addTarget(ApplicationSwarm swarm, @TempDir Path directory) {
+    Tools.need("restic");
+    swarmctl = swarm.swarm().swarmctl();
+    swarmctl.shows("backup", "target", "add", "attic", "node:" + swarmctl.shows("node", "ls", "-q") + ":" + directory);
+  }
+
+  private static Output exec(String service, String script) {
+    return swarmctl.run("task", "exec", service + ".1", "sh", "-c", script);
+  }
+
+  /** Repeats the script until the task is ready for it. */
+  private static String awaitOutput(String service, String script) {
+    return await(script).atMost(Swarm.PATIENCE).pollInterval(Duration.ofMillis(500))
+        .until(() -> exec(service, script), Output::succeeded).text().strip();
+  }
+
+  private static long rows(Database database) {
+    return Long.parseLong(awaitOutput(database.service(), database.count()));
+  }
+
+  private static String tasks(Site site) {
+    return swarmctl.shows("stack", "ps", "-q", site.stack());
+  }
+
+  private static void restoreBackupsUnderLoad(Site site, String data, Database database) throws IOException {
+    swarmctl.shows("backup", "enable", site.stack());
+    Random random = new Random(SEED);
+    for (int round = 0; round < ROUNDS; round++) {
+      long wanted = rows(database) + 1 + random.nextInt(MAX_ROWS_BEFORE_BACKUP);
+      exec(database.service(), "(" + database.load() + ") > /tmp/load 2>&1 < /dev/null &").orFail();
+      long acknowledged = await("rows").atMost(Swarm.PATIENCE).until(() -> rows(database), count -> count >= wanted);
+      site.awaitRelease("1");
+      String tasks = tasks(site);
+      try (SteadyClient client = site.steadyClient("/")) {
+        assertThat(swarmctl.shows("stack", "backup", site.stack())).contains(VolumeNames.describe(data) + " is backed up");
+        assertThat(client.failures()).isEmpty();
+      }
+      assertThat(tasks(site)).isEqualTo(tasks);
+      long afterBackup = rows(database);
+      long written = await("later rows").atMost(Swarm.PATIENCE).until(() -> rows(database), count -> count > afterBackup);
+
+      swarmctl.shows("volume", "restore", "--force", data);
+
+      assertThat(rows(database)).isBetween(acknowledged, written - 1);
+      exec(database.service(), database.check()).orFail();
+    }
+  }
+
+  @Test
+  void postgresWithAStrictHealthCheck(ApplicationSwarm swarm) throws IOException {
+    try (Site site = swarm.site(Application.DJANGO, "saved-notes")) {
+      site.override("services: {db: {healthcheck: {test: [CMD, pg_isready, -h, localhost, -t, '0'], interval: 2s, retries: 1, "
+          + "start_period: 5m}}}");
+      site.install();
+      exec(site.service("db"), "pgbench -i -q -U notes notes").orFail();
+
+      restoreBackupsUnderLoad(site, site.service("db"), new Database(site.service("db"),
+          "pgbench -n -R 50 -T 9999 -U notes notes",
+          "psql -U notes -Atc 'select count(*) from pgbench_history'", """
+              pg_amcheck -U notes --install-missing --heapallindexed notes && psql -U notes -Atc \
+              'select sum(abalance) = (select sum(delta) from pgbench_history) from pgbench_accounts' | grep -x t"""));
+    }
+  }
+
+  @Test
+  void mariadbInAVolumeThatBindsADirectory(ApplicationSwarm swarm) throws IOException {
+    try (Site site = swarm.site(Application.WORDPRESS, "saved-blog")) {
+      site.override("volumes: {db: {driver_opts: {type: none, o: bind, device: '%s'}}}".formatted(site.newDirectory("db")));
+      site.install();
+      String client = "mariadb -uroot -pexample-root -N wordpress";
+      exec(site.service("db"), client + " -e 'create table visits (id serial, page text, key (page(20)))'").orFail();
+
+      restoreBackupsUnderLoad(site, site.service("db"), new Database(site.service("db"),
+          "yes 'insert into visits (page) values (uuid()); do sleep(0.02);' | " + client,
+          client + " -e 'select count(*) from visits'", client + " -e 'check table visits extended' | grep 'status.OK'"));
+    }
+  }
+
+  @Test
+  void sqliteInADirectory(ApplicationSwarm swarm) throws IOException {
+    try (Site site = swarm.site(Application.SQLITE, "saved-guestbook")) {
+      Path directory = site.newDirectory("data");
+      site.override("services: {web: {volumes: ['%s:/data']}}".formatted(directory));
+      site.install();
+      String data = site.stack() + ":" + directory;
+      String python = "python3 -c 'import sqlite3, time; db = sqlite3.connect(\"/data/guestbook.db\", 60, 0, None)\n%s'";
+      Database database = new Database(site.service("web"),
+          python.formatted("while True: db.execute(\"insert into entries values (random())\"); time.sleep(0.05)"),
+          python.formatted("print(*db.execute(\"select count(*) from entries\").fetchone())"),
+          python.formatted("assert db.execute(\"pragma integrity_check\").fetchall() == [(\"ok\",)]"));
+
+      restoreBackupsUnderLoad(site, data, database);
+
+      long restored = rows(database);
+      swarmctl.shows("volume", "restore", "--force", "--undo", data);
+      assertThat(rows(database)).isGreaterThan(restored);
+      liveBackupReplacesADeletedDirectory(site, directory, database);
+    }
+  }
+
+  private static void liveBackupReplacesADeletedDirectory(Site site, Path directory, Database database) throws IOException {
+    long rows = rows(database);
+    swarmctl.shows("service", "update", "--detach", "--label-add", BackupLabels.LIVE_MOUNTS + "=/data", database.service());
+    assertThat(swarmctl.shows("backup", "ls", site.stack())).contains(" live ");
+    swarmctl.shows("stack", "backup", site.stack());
+    Directories.deleteTree(directory);
+    assertThat(swarmctl.run("stack", "backup", site.stack()).text()).contains("its node has no directory " + directory);
+
+    swarmctl.shows("volume", "restore", "--force", site.stack() + ":" + directory);
+
+    assertThat(rows(database)).isEqualTo(rows);
+  }
+}
