@@ -125,10 +125,12 @@ final class VolumeRestoreCommand {
     node.map(Node::getId).ifPresent(request::setNodeId);
     Optional<LocalVolume> present = LocalVolumes.stored(in).stream().filter(volume -> volume.getName().equals(in.argument()))
         .findFirst();
-    if (present.isPresent() && !in.on(FORCE.name()) && !in.confirms("This stops the tasks of volume " + in.argument()
+    // A node may have files at any path, also without a home.
+    boolean mayReplace = present.isPresent() || VolumeNames.isDirectory(in.argument());
+    if (mayReplace && !in.on(FORCE.name()) && !in.confirms("This stops the tasks of volume " + in.argument()
         + ", and replaces its files with the backup of " + time(snapshot)
         + (snapshot.hasSize() ? " (" + Amounts.bytes(snapshot.getSize()) + ")" : "") + ". The current files are kept for a day."
-        + node.map(chosen -> homeMoveNotice(present.get(), chosen)).orElse(""))) {
+        + node.flatMap(chosen -> present.map(volume -> homeMoveNotice(volume, chosen))).orElse(""))) {
       throw new CommandException("nothing was restored");
     }
     VolumeBackupState state =

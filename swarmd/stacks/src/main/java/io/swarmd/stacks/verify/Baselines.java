@@ -113,7 +113,7 @@ public record Baselines(TaskProbes probes, RequestCounts counts, EventLoop loop)
       return askPorts(task, again, version).thenApply(second -> {
         for (List<Response> candidates : byPort) {
           List<Response> others = inOtherScheme(candidates);
-          if (others.stream().anyMatch(request -> hasStatus(request, second))) {
+          if (isRightScheme(others, second)) {
             addBest(others, second, baseline);
           } else {
             addBest(candidates, first, baseline);
@@ -131,10 +131,14 @@ public record Baselines(TaskProbes probes, RequestCounts counts, EventLoop loop)
             .thenApply(found -> found.orElse(nothing));
   }
 
-  /** An HTTPS server closes a plain connection, or responds with 400. Any response over TLS shows the right scheme. */
   private static boolean mayNeedOtherScheme(List<Response> candidates, Served served) {
-    return served.ports().contains(candidates.getFirst().getPort()) && candidates.stream().allMatch(request ->
-        !hasStatus(request, served) || (!request.getTls() && served.statuses().get(Requests.key(request)) == BAD_REQUEST));
+    return served.ports().contains(candidates.getFirst().getPort()) && !isRightScheme(candidates, served);
+  }
+
+  /** An HTTPS server closes a plain connection, or responds with 400. */
+  private static boolean isRightScheme(List<Response> candidates, Served served) {
+    return candidates.stream().filter(request -> hasStatus(request, served))
+        .anyMatch(request -> request.getTls() || served.statuses().get(Requests.key(request)) != BAD_REQUEST);
   }
 
   private static List<Response> inOtherScheme(List<Response> requests) {
