@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.swarmd.api.LogMessage;
 import io.swarmd.api.LogStream;
 import io.swarmd.api.Service;
 import io.swarmd.api.v1.ApplyStackResponse;
@@ -13,8 +14,12 @@ import io.swarmd.api.v1.RollBackStackRequest;
 import io.swarmd.api.v1.StackHistory;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.api.v1.StacksGrpc;
+import java.util.Collections;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FailedDeployLogTest {
 
@@ -43,6 +48,16 @@ class FailedDeployLogTest {
     logs.sends(Status.OK, FakeLogs.line("task-1", LogStream.LOG_STREAM_STDERR, cli.now, "no such file\n"));
 
     assertThat(failureDetails()).startsWith("Last log lines of shop_web:\n  no such file\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\tfrom /app/config.ru:3", "\tat shop.Main.main(Main.java:3)", "    at Module._load (node:internal)"})
+  void longStackTraceKeepsItsCause(String frame) {
+    logs.sends(Status.OK, Stream.concat(Stream.of("no such table"), Collections.nCopies(40, frame).stream())
+        .map(text -> FakeLogs.line("task-1", LogStream.LOG_STREAM_STDERR, cli.now, text + "\n")).toArray(LogMessage[]::new));
+
+    assertThat(failureDetails().lines().toList()).contains("  no such table")
+        .filteredOn(line -> line.contains(frame.strip())).hasSize(2);
   }
 
   @Test

@@ -10,8 +10,10 @@ import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.logs.LogReader.LineFeed;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** The last log lines of a failed task, for an error message. */
 public final class LogTail {
@@ -21,6 +23,11 @@ public final class LogTail {
   private static final int MAX_READ_LINES = 200;
   /** Well above the manager's own limit for a search, so that its result also arrives on a busy machine. */
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  private static final int MAX_STACK_FRAMES = 2;
+
+  /** Indented by more than the two spaces that each line gets here. */
+  private static final Pattern STACK_FRAME = Pattern.compile(" {2}(\\s|\\\\t)+(at|from) ");
 
   private LogTail() {}
 
@@ -37,12 +44,24 @@ public final class LogTail {
       end = read(in, request.build(), taskId, lines);
     }
     lines.removeIf(line -> line.contains(DeployLabels.USER_AGENT));
+    dropDeepStackFrames(lines);
     lines.subList(0, Math.max(0, lines.size() - MAX_LINES)).clear();
     if (lines.isEmpty()) {
       return end.isOk() ? List.of() : List.of("Its log is unavailable: " + FailureReason.of(end));
     }
     lines.addFirst("Last log lines of " + service + ":");
     return lines;
+  }
+
+  /** Java, Node.js and Ruby print the cause above a stack trace, which would push it out of the last lines. */
+  private static void dropDeepStackFrames(List<String> lines) {
+    int depth = 0;
+    for (Iterator<String> rest = lines.iterator(); rest.hasNext();) {
+      depth = STACK_FRAME.matcher(rest.next()).lookingAt() ? depth + 1 : 0;
+      if (depth > MAX_STACK_FRAMES) {
+        rest.remove();
+      }
+    }
   }
 
   /** Adds the task's lines to the list, and returns the final status of the stream. */

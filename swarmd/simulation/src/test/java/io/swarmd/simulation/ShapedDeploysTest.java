@@ -136,6 +136,16 @@ class ShapedDeploysTest {
     assertThat(shop.outages).isEmpty();
   }
 
+  @Test
+  void missingPublishedPortIsNoChangeToAccept() {
+    given(published(1, Program.GOOD));
+
+    StackRevision revision = shop.deploy(published(2, Program.WRONG_PORT));
+
+    assertThat(RevisionText.wayOut(revision).orElseThrow()).startsWith("Clients use port 8080: listen on 0.0.0.0:8080")
+        .doesNotContain("--accept-changes");
+  }
+
   @ParameterizedTest
   @CsvSource({"ERRORS, 1", "WRONG_HOST, 1", "ERRORS, 2"})
   void applicationBehindAProxyIsRejectedByName(Program program, int proxyVersion) {

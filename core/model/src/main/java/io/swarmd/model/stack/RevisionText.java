@@ -93,15 +93,20 @@ public final class RevisionText {
 
   /** How to deploy a version that the verification has rejected wrongly. */
   public static Optional<String> wayOut(StackRevision failed) {
-    String optOut = "To deploy " + failed.getFailure().getService() + " unverified, set the label " + DeployLabels.VERIFY
+    String optOut = "deploy " + failed.getFailure().getService() + " unverified, with the label " + DeployLabels.VERIFY
         + "=false.";
-    String accept = failed.getAcceptsChanges() || failed.getRollbackTo() != 0 ? optOut
-        : "If this change is intended, deploy with --accept-changes.";
+    String accept = "If this change is intended, "
+        + (failed.getAcceptsChanges() || failed.getRollbackTo() != 0 ? optOut : "deploy with --accept-changes.");
+    int port = failed.getFailure().getDeclaredPort();
+    // Accepted changes still need the declared ports.
+    String fixPort = "Clients use port " + port + ": listen on 0.0.0.0:" + port + ", not on localhost, or change the port in the "
+        + "service's ports or route.";
     boolean isVerified = StackRecord.step(failed, failed.getFailure().getService()).filter(DeployStep::getVerified).isPresent();
     return Optional.ofNullable(switch (failed.getFailure().getReason()) {
-      case NOT_SERVING -> accept + " If it needs longer to start, set the label " + DeployLabels.TIMEOUT + ".";
+      case NOT_SERVING -> (port == 0 ? accept : fixPort)
+          + " If it needs longer to start, set the label " + DeployLabels.TIMEOUT + ".";
       case ERROR_BURST -> accept;
-      case TASK_EXITED -> isVerified ? optOut : null;
+      case TASK_EXITED -> isVerified ? "Fix the cause and deploy again. If the exit is intended, " + optOut : null;
       default -> null;
     });
   }

@@ -103,8 +103,8 @@ public record Expectation(Set<Integer> ports, List<Response> responses, boolean 
     boolean isFixed = !fixedPorts.isEmpty() && served.ports().containsAll(fixedPorts);
     Optional<Integer> missing = ports.stream().filter(port -> !isFixed && !served.ports().contains(port)).findFirst();
     if (missing.isPresent()) {
-      return new Finding(Kind.NOT_LISTENING,
-          "does not listen on port " + missing.get() + (served.ports().isEmpty() ? "" : ", only on " + list(served.ports())));
+      String others = served.ports().isEmpty() ? "" : ", only on " + list(served.ports());
+      return new Finding(Kind.NOT_LISTENING, "does not listen on port " + missing.get() + others, 0, "", missing.get());
     }
     if (needsAnyPort && served.ports().isEmpty()) {
       return new Finding(Kind.NOT_LISTENING, "listens on no port");
@@ -123,7 +123,7 @@ public record Expectation(Set<Integer> ports, List<Response> responses, boolean 
       return Finding.WORKS;
     }
     return new Finding(NOT_YET.contains(status) ? Kind.UNAVAILABLE : Kind.WRONG,
-        "responds " + where(expected) + " with status " + status, status, served.bodies().getOrDefault(key, ""));
+        "responds " + where(expected) + " with status " + status, status, served.bodies().getOrDefault(key, ""), 0);
   }
 
   private static String where(Response request) {

@@ -6,8 +6,9 @@ package io.swarmd.stacks.verify;
  * @param problem such as "does not listen on port 80"; empty if it works
  * @param status of the failing response; 0 without one
  * @param body the start of the failing response
+ * @param missingPort on which it does not listen; else 0
  */
-record Finding(Kind kind, String problem, int status, String body) {
+record Finding(Kind kind, String problem, int status, String body, int missingPort) {
 
   static final Finding WORKS = new Finding(Kind.WORKS, "");
 
@@ -23,7 +24,7 @@ record Finding(Kind kind, String problem, int status, String body) {
   }
 
   Finding(Kind kind, String problem) {
-    this(kind, problem, 0, "");
+    this(kind, problem, 0, "", 0);
   }
 
   /** Whether a client would certainly have failed. */
