@@ -26,6 +26,7 @@ import io.swarmd.swarmctl.login.LoginCommands;
 import io.swarmd.swarmctl.manual.ManualCommand;
 import io.swarmd.swarmctl.network.NetworkCommands;
 import io.swarmd.swarmctl.node.NodeCommands;
+import io.swarmd.swarmctl.provision.ClusterRestore;
 import io.swarmd.swarmctl.provision.ClusterUpgrade;
 import io.swarmd.swarmctl.provision.NodeReboot;
 import io.swarmd.swarmctl.provision.ProvisionCommands;
@@ -123,7 +124,8 @@ public final class SwarmctlMain {
         Section.of("Resources", DependencyCommands.configs(), ImageCommands.group(), NetworkCommands.group(),
             RegistryCommands.group(), DependencyCommands.secrets(), VolumeCommands.group()),
         Section.of("Swarm management", AccessCommands.group(), AuditCommand.command(), BackupCommands.group(),
-            ClusterCommands.group(ProvisionCommands::clusterCreate, ClusterUpgrade::command, ReportCommand::command),
+            ClusterCommands.group(ProvisionCommands::clusterCreate, ClusterRestore::command, ClusterUpgrade::command,
+                ReportCommand::command),
             NodeCommands.group(ProvisionCommands::nodeAdd, NodeReboot::command),
             StatusCommand.command(), HealthCommand.command(),
             EventsCommand.command(), WatchCommand.command(), WebCommand.command(), WebhookCommands.group()),

@@ -64,7 +64,7 @@ public final class BackupCommands {
 
   public static Group group() {
     return Group.of("backup", "Manage backups and their targets", () -> List.of(
-        StackBackupCommands.list(), StackBackupCommands.enable(), StackBackupCommands.disable(),
+        StackBackupCommands.list(), StackBackupCommands.enable(), StackBackupCommands.disable(), StackBackupCommands.test(),
         Group.of("target", "Manage backup targets", () -> List.of(
             Command.of("add", "Add a target, and create its restic repository if there is none", "<name> <repository>", words -> {
               if (words.size() != 2) {
@@ -126,9 +126,12 @@ public final class BackupCommands {
     if (isNew) {
       in.out().println(PASSWORD + "=" + target.getPassword());
     }
-    if (hasOthers) {
-      warnOfSeveral(in);
+    List<ListedTarget> writable = writableTargets(in);
+    if (writable.stream().anyMatch(added -> added.getName().equals(in.argument()) && added.getTeam().isEmpty())) {
+      in.err().println("To save the one file that restores the whole swarm: swarmctl cluster backup-keys " + target.getName()
+          + " > swarm.keys");
     }
+    warnOfSeveral(in, writable);
     if (in.on(ALL.name())) {
       StackBackupCommands.enable(in, SetBackupPolicyRequest.newBuilder().setTarget(target.getName()));
     } else if (!readOnly && !hasOthers) {
@@ -137,14 +140,16 @@ public final class BackupCommands {
   }
 
   /** Only the leader knows which team owns the new target. */
-  private static void warnOfSeveral(Invocation in) {
-    List<ListedTarget> all;
+  private static List<ListedTarget> writableTargets(Invocation in) {
     try {
-      all = targets(in).stream().filter(target -> !target.getReadOnly()).toList();
+      return targets(in).stream().filter(target -> !target.getReadOnly()).toList();
     } catch (StatusRuntimeException unanswered) {
       // The target was added anyway.
-      return;
+      return List.of();
     }
+  }
+
+  private static void warnOfSeveral(Invocation in, List<ListedTarget> all) {
     if (all.stream().filter(added -> added.getName().equals(in.argument()))
         .anyMatch(added -> all.stream().filter(each -> each.getTeam().equals(added.getTeam())).count() > 1)) {
       in.warn(List.of("there are several targets now: a volume with backup labels is backed up only if its label "

@@ -5,8 +5,10 @@ import io.swarmd.api.v1.BackUpStackResponse;
 import io.swarmd.api.v1.DataProtection;
 import io.swarmd.api.v1.ListStackDataRequest;
 import io.swarmd.api.v1.SetBackupPolicyRequest;
+import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.BackupPolicies;
+import io.swarmd.model.backup.RestoreTests;
 import io.swarmd.model.feature.Need;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.swarmctl.command.ArgumentRule;
@@ -14,14 +16,17 @@ import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.LeaderChange;
 import io.swarmd.swarmctl.command.Output;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.listing.Listing;
 import io.swarmd.swarmctl.service.LeaderRelease;
 import io.swarmd.swarmctl.volume.VolumeRunWatch;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /** The commands for the backups of whole stacks (docs/services/stack-backups.md). */
 public final class StackBackupCommands {
@@ -30,6 +35,8 @@ public final class StackBackupCommands {
       Flag.text("--schedule", "when to back up, as a cron expression in UTC; at first " + BackupPolicies.DEFAULT_SCHEDULE);
   private static final Flag KEEP = Flag.text("--keep", "how many backups to keep, such as 10 or 24h,7d,4w,6m,1y; at first 7d,4w");
   private static final Flag TARGET = Flag.text("--target", "backup target; defaults to the one in use, or the only one");
+  private static final Flag TESTS = Flag.text("--tests", "when to test restores: weekly or never; at first weekly");
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   private static final ArgumentRule OPTIONAL_STACK = ArgumentRule.most(1, "the command takes at most 1 stack");
 
   private static final Listing<DataProtection> DATA = Listing.<DataProtection>of(2, DataProtection::getName, Output::json)
@@ -39,18 +46,23 @@ public final class StackBackupCommands {
       .column("Mode", StackBackupCommands::mode)
       .column("Target", data -> data.hasBackupTime() ? data.getBackupTarget() : data.getPlan().getTarget())
       .age("Safe Backup", DataProtection::getBackupTime)
+      .column("Last Test", data -> data.hasTested() ? RestoreTests.outcome(data.getTested()) : "")
       .column("Note", DataProtection::getNote);
 
   private StackBackupCommands() {}
 
   private static String mode(DataProtection data) {
+    if (data.getIsImage()) {
+      return "image";
+    }
     return data.hasPlan() && BackupLabels.isDump(data.getPlan()) ? "dump" : data.getPlan().getHow();
   }
 
   static Command enable() {
     return Command.of("enable", "Back up all data of a stack, or of the whole swarm, on a schedule", "[stack]", OPTIONAL_STACK,
-        List.of(SCHEDULE, KEEP, TARGET), in -> enable(in, SetBackupPolicyRequest.newBuilder().setStack(stack(in))
-            .setSchedule(in.text(SCHEDULE.name())).setKeep(in.text(KEEP.name())).setTarget(in.text(TARGET.name()))));
+        List.of(SCHEDULE, KEEP, TARGET, TESTS), in -> enable(in, SetBackupPolicyRequest.newBuilder().setStack(stack(in))
+            .setSchedule(in.text(SCHEDULE.name())).setKeep(in.text(KEEP.name())).setTarget(in.text(TARGET.name()))
+            .setTests(in.text(TESTS.name()))));
   }
 
   /** Prints to standard error, which keeps the output of {@code target add} usable as a key file. */
@@ -77,7 +89,8 @@ public final class StackBackupCommands {
   }
 
   private static List<DataProtection> set(Invocation in, SetBackupPolicyRequest.Builder request) {
-    return LeaderRelease.call(in, Need.STACK_BACKUPS, () -> in.stackBackups().setBackupPolicy(request.build())).getDataList();
+    return LeaderRelease.call(in, Need.STACK_BACKUPS, () -> in.stackBackups().setBackupPolicy(request.build())).getDataList()
+        .stream().filter(data -> !data.getIsImage()).toList();
   }
 
   /** An unset variable in a script must not select the whole swarm. */
@@ -93,9 +106,13 @@ public final class StackBackupCommands {
   }
 
   static Command list() {
-    return Command.of("ls", "List volumes and directories, with the newest backup that outlives their node", "[stack]",
-        OPTIONAL_STACK, DATA.flags(), in -> DATA.show(in, () -> LeaderRelease.call(in, Need.STACK_BACKUPS,
-            () -> in.stackBackups().listStackData(ListStackDataRequest.newBuilder().setStack(stack(in)).build())).getDataList()));
+    return Command.of("ls", "List volumes, directories and images, with the newest backup that outlives their node", "[stack]",
+        OPTIONAL_STACK, DATA.flags(), in -> DATA.show(in, () -> data(in)));
+  }
+
+  private static List<DataProtection> data(Invocation in) {
+    return LeaderRelease.call(in, Need.STACK_BACKUPS,
+        () -> in.stackBackups().listStackData(ListStackDataRequest.newBuilder().setStack(stack(in)).build())).getDataList();
   }
 
   public static Command backup() {
@@ -105,19 +122,56 @@ public final class StackBackupCommands {
   }
 
   private static void backUp(Invocation in) {
+    List<String> failures = awaitAll(in, in.stackBackups()::backUpStack, VolumeRunWatch::awaitBackup);
+    for (DataProtection image : awaitImages(in)) {
+      if (image.hasBackupTime()) {
+        in.out().println("image " + image.getName() + " is backed up to " + image.getBackupTarget());
+      } else {
+        failures.add("image " + image.getName() + ": " + image.getNote());
+      }
+    }
+    failIfAny(failures);
+  }
+
+  /** Managers back them up by themselves, once the stack's backups are on. */
+  private static List<DataProtection> awaitImages(Invocation in) {
+    for (; ; in.sleep(POLL_INTERVAL)) {
+      List<DataProtection> images = LeaderChange.retry(in, () -> data(in)).stream().filter(DataProtection::getIsImage).toList();
+      if (images.stream().noneMatch(DataProtection::getIsPending)) {
+        return images;
+      }
+    }
+  }
+
+  static Command test() {
+    return Command.of("test", "Restore a stack's latest backups on the side, and start its services on them", "<stack>",
+        ArgumentRule.one("stack name missing", "test command takes exactly 1 stack"), List.of(TARGET),
+        in -> failIfAny(awaitAll(in, in.stackBackups()::testStackBackups, VolumeRunWatch::awaitTest)));
+  }
+
+  private interface Watch {
+    void await(Invocation in, String volume, VolumeRun begun);
+  }
+
+  /** Returns the failures. */
+  private static List<String> awaitAll(Invocation in, Function<BackUpStackRequest, BackUpStackResponse> start, Watch watch) {
     BackUpStackRequest request = BackUpStackRequest.newBuilder().setStack(stack(in)).setTarget(in.text(TARGET.name())).build();
-    BackUpStackResponse begun = LeaderRelease.call(in, Need.STACK_BACKUPS, () -> in.stackBackups().backUpStack(request));
+    BackUpStackResponse begun = LeaderRelease.call(in, Need.STACK_BACKUPS, () -> start.apply(request));
     in.warn(begun.getWarningsList());
     List<String> failures = new ArrayList<>();
     new TreeMap<>(begun.getRunsMap()).forEach((volume, run) -> {
       try {
-        VolumeRunWatch.awaitBackup(in, volume, run);
+        watch.await(in, volume, run);
       } catch (CommandException failure) {
         failures.add(VolumeNames.describe(volume) + ": " + failure.getMessage());
       }
     });
+    return failures;
+  }
+
+  private static void failIfAny(List<String> failures) {
     if (!failures.isEmpty()) {
-      throw new CommandException(String.join("; ", failures));
+      throw new CommandException(String.join("\n", failures));
     }
   }
 }

@@ -55,7 +55,8 @@ public final class ClusterCommands {
   private ClusterCommands() {}
 
   /** The commands that work over ssh build on this package. */
-  public static Group group(Supplier<Command> create, Supplier<Command> upgrade, Supplier<Command> report) {
+  public static Group group(Supplier<Command> create, Supplier<Command> restore, Supplier<Command> upgrade,
+      Supplier<Command> report) {
     return Group.of("cluster", "Cluster management", () -> List.of(
         Command.of("ls", "List clusters", "", ArgumentRule.none("ls command takes no arguments"), CLUSTERS.flags(),
             in -> CLUSTERS.show(in, () ->
@@ -68,6 +69,7 @@ public final class ClusterCommands {
         ClusterBackup.command(),
         SwarmBackupCommands.list(),
         SwarmBackupCommands.keys(),
+        restore.get(),
         report.get(),
         JoinToken.command(),
         UnlockKey.command()));

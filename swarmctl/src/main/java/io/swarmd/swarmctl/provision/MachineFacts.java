@@ -155,14 +155,15 @@ record MachineFacts(SshTarget target, Replies found, Optional<Membership> member
     return membership.map(Membership::nodeId).orElse("");
   }
 
-  /** Whether {@code cluster create} began this node's swarm, and did not finish. */
-  boolean isUnfinishedFounder() {
-    return membership.isPresent() && List.of("create", "create " + nodeId()).contains(found.text("unfinished"));
+  /** Whether such a command began this node's swarm, and did not finish. */
+  boolean isUnfinishedFounder(Founding founding) {
+    return membership.isPresent()
+        && List.of(founding.word(), founding.word() + " " + nodeId()).contains(found.text("unfinished"));
   }
 
-  /** Whether {@code cluster create} was cut off before it learned the id of its first node. */
-  boolean hasUnfinishedInit() {
-    return membership.isPresent() && found.text("unfinished").equals("create");
+  /** Whether such a command was cut off before it learned the id of its first node. */
+  boolean hasUnfinishedInit(Founding founding) {
+    return membership.isPresent() && found.text("unfinished").equals(founding.word());
   }
 
   boolean hasUnfinishedJoin(String swarmId) {

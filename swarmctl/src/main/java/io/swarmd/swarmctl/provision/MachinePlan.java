@@ -23,12 +23,17 @@ record MachinePlan(MachineFacts facts, IpAddress address, Entry entry, Role role
     return entry != Entry.MEMBER;
   }
 
+  /** The version of swarmd once it is prepared. */
+  String version() {
+    return swarmd.map(ServerPackage::version).orElse(facts.version());
+  }
+
   List<String> installs() {
     return Stream.concat(packages.stream(), swarmd().map(_ -> "swarmd").stream()).toList();
   }
 
   /** For the user. */
-  List<String> changes() {
+  List<String> changes(Founding founding) {
     List<String> changes = new ArrayList<>();
     if (!installs().isEmpty()) {
       boolean upgrades = swarmd.isPresent() && !facts.version().isEmpty();
@@ -41,7 +46,7 @@ record MachinePlan(MachineFacts facts, IpAddress address, Entry entry, Role role
       changes.add("allow the nodes in " + facts.firewall());
     }
     changes.addAll(switch (entry) {
-      case INIT -> List.of("create the swarm");
+      case INIT -> List.of(founding.change());
       case JOIN -> List.of("join");
       case REJOIN -> List.of("repeat the unfinished join");
       case MEMBER -> role == Role.TO_PROMOTE ? List.of("promote") : List.<String>of();

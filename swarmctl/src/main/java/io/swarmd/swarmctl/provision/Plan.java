@@ -6,17 +6,21 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 
 /** What a command will do, in the order of its arguments. */
-record Plan(SwarmFacts swarm, List<MachinePlan> machines) {
+record Plan(SwarmFacts swarm, List<MachinePlan> machines, Founding founding) {
+
+  Plan by(Founding chosen) {
+    return new Plan(swarm, machines, chosen);
+  }
 
   boolean changesMachines() {
-    return machines.stream().anyMatch(machine -> !machine.changes().isEmpty());
+    return machines.stream().anyMatch(machine -> !machine.changes(founding).isEmpty());
   }
 
   List<String> text(OptionalInt terminalWidth) {
     Columns table = Columns.table(2, "Machine", "Address", "Role", "Changes");
     machines.forEach(machine -> table.line(machine.facts().name(), machine.address().toString(),
         machine.role() == MachinePlan.Role.WORKER ? "worker" : "manager",
-        machine.changes().isEmpty() ? "none" : String.join("; ", machine.changes())));
+        machine.changes(founding).isEmpty() ? "none" : String.join("; ", machine.changes(founding))));
     return Stream.concat(table.text(terminalWidth).stream().flatMap(String::lines),
         machines.stream().flatMap(machine -> machine.swarmd().stream()).distinct().map(file -> "Package: " + file.path()))
         .toList();

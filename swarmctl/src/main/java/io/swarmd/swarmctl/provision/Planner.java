@@ -25,19 +25,28 @@ record Planner(List<MachineFacts> machines, SwarmFacts swarm, List<ServerPackage
    * are in. Any other swarm is somebody else's.
    */
   static Optional<MachineFacts> existingManager(List<MachineFacts> machines) {
-    return machines.stream().filter(MachineFacts::isUnfinishedFounder).findFirst().or(() -> machines.stream()
+    return unfinishedFounder(machines, Founding.CREATE).or(() -> machines.stream()
         .filter(machine -> machine.isActiveManager() && machines.stream().allMatch(machine::sharesSwarmWith)).findFirst());
   }
 
+  static Optional<MachineFacts> unfinishedFounder(List<MachineFacts> machines, Founding founding) {
+    return machines.stream().filter(machine -> machine.isUnfinishedFounder(founding)).findFirst();
+  }
+
   Plan create(OptionalInt managers) {
-    if (swarm.exists() && machines.stream().noneMatch(MachineFacts::isUnfinishedFounder)) {
+    if (swarm.exists() && unfinishedFounder(machines, Founding.CREATE).isEmpty()) {
       require(managers.orElse(0) <= currentManagers(), "--managers: the swarm exists already; use 'swarmctl node promote'");
       return plan(0, false);
     }
-    machines.stream().filter(MachineFacts::hasUnfinishedInit).forEach(machine -> require(swarm.nodes().size() <= 1,
+    return found(managers, Founding.CREATE);
+  }
+
+  /** Plans a swarm that is new or unfinished. */
+  Plan found(OptionalInt managers, Founding founding) {
+    machines.stream().filter(machine -> machine.hasUnfinishedInit(founding)).forEach(machine -> require(swarm.nodes().size() <= 1,
         machine.name() + ": is in another swarm: extend that one with 'swarmctl node add'"));
     // Two managers tolerate no more failures than one.
-    return plan(managers.orElse(machines.size() < DEFAULT_MANAGERS ? 1 : DEFAULT_MANAGERS), true);
+    return plan(managers.orElse(machines.size() < DEFAULT_MANAGERS ? 1 : DEFAULT_MANAGERS), true).by(founding);
   }
 
   Plan add(OptionalInt managers) {
@@ -66,7 +75,8 @@ record Planner(List<MachineFacts> machines, SwarmFacts swarm, List<ServerPackage
     List<IpAddress> peers =
         opensPorts ? Stream.concat(swarm.addresses().stream(), chosen.values().stream()).distinct().toList() : List.of();
     return new Plan(swarm,
-        machines.stream().map(machine -> machinePlan(machine, chosen.get(machine), role(machine, newManagers), peers)).toList());
+        machines.stream().map(machine -> machinePlan(machine, chosen.get(machine), role(machine, newManagers), peers)).toList(),
+        Founding.CREATE);
   }
 
   /** Nothing is installed on a member: an upgrade has its own order. */

@@ -19,11 +19,13 @@ import java.util.OptionalInt;
 /** {@code cluster create} and {@code node add}. */
 public final class ProvisionCommands {
 
-  private static final String MACHINES = "<[user@]host[:port]>...";
+  static final String MACHINES = "<[user@]host[:port]>...";
   private static final ArgumentRule SOME_MACHINES = ArgumentRule.some("name the machines, such as root@server1");
   private static final String MANAGERS = "--managers";
   static final Flag PACKAGE =
       Flag.text("--package", "swarmd's .deb file, or a directory that has it; by default it is next to the client");
+  static final Flag FIRST_MANAGERS =
+      Flag.unsigned(MANAGERS, "", "number of managers, taken from the first machines; by default 3 if possible, else 1");
   static final Flag DRY_RUN = Flag.toggle("--dry-run", "only show the plan");
   static final Flag YES = Flag.toggle("--yes", "-y", "apply the plan without confirmation");
 
@@ -34,9 +36,9 @@ public final class ProvisionCommands {
   private final List<ServerPackage> packages;
 
   /** Rejects bad input before anything connects. */
-  private ProvisionCommands(Invocation in) {
+  ProvisionCommands(Invocation in, List<String> machines) {
     this.in = in;
-    targets = targets(in.arguments());
+    targets = targets(machines);
     addresses = AddressChoice.parse(in.list(AddressChoice.FLAG.name()), targets);
     managers = in.given(MANAGERS) ? OptionalInt.of(Math.clamp(in.number(MANAGERS), 0, Integer.MAX_VALUE)) : OptionalInt.empty();
     if (managers.orElse(1) % 2 == 0) {
@@ -50,17 +52,15 @@ public final class ProvisionCommands {
   }
 
   public static Command clusterCreate() {
-    Flag managers =
-        Flag.unsigned(MANAGERS, "", "number of managers, taken from the first machines; by default 3 if possible, else 1");
     return Command.of("create", "Set up machines over ssh as a new swarm", MACHINES, SOME_MACHINES,
-        List.of(AddressChoice.FLAG, AddressPools.FLAG, DRY_RUN, managers, SwarmContext.NAME, PACKAGE, YES),
-        in -> new ProvisionCommands(in).create());
+        List.of(AddressChoice.FLAG, AddressPools.FLAG, DRY_RUN, FIRST_MANAGERS, SwarmContext.NAME, PACKAGE, YES),
+        in -> new ProvisionCommands(in, in.arguments()).create());
   }
 
   public static Command nodeAdd() {
     Flag managers = Flag.unsigned(MANAGERS, "", "promote the first machines until the swarm has this many managers");
     return Command.of("add", "Set up machines over ssh and add them to the swarm", MACHINES, SOME_MACHINES,
-        List.of(AddressChoice.FLAG, DRY_RUN, managers, PACKAGE, YES), in -> new ProvisionCommands(in).add());
+        List.of(AddressChoice.FLAG, DRY_RUN, managers, PACKAGE, YES), in -> new ProvisionCommands(in, in.arguments()).add());
   }
 
   static List<SshTarget> targets(List<String> arguments) {
@@ -77,6 +77,14 @@ public final class ProvisionCommands {
       }
     }
     return targets;
+  }
+
+  List<MachineFacts> inspect(Machines machines) {
+    return machines.inspect(targets);
+  }
+
+  Plan planFounding(List<MachineFacts> facts, SwarmFacts swarm, Founding founding) {
+    return new Planner(facts, swarm, packages, addresses).found(managers, founding);
   }
 
   private void create() {
@@ -98,7 +106,7 @@ public final class ProvisionCommands {
       String destination = "Context: " + context.name() + ", for " + choice.host()
           + choice.replaced().map(old -> " (replaces " + old + ", where no manager answers)").orElse("");
       if (isApproved(plan, destination, choice.replaced().isPresent(), machines)) {
-        List<KnownSwarm.Member> members = new Setup(machines, plan, pools, manager).apply();
+        List<KnownSwarm.Member> members = new Setup(machines, plan, creator(machines, pools), manager).apply();
         SwarmFacts created = SwarmFacts.read(manager);
         context.saveAndUse(plan, first.target(), choice);
         context.remember(created, members);
@@ -106,6 +114,13 @@ public final class ProvisionCommands {
         in.out().println("The swarm is ready. The current context is now " + context.name() + ".");
       }
     }
+  }
+
+  private static Setup.Founder creator(Machines machines, AddressPools pools) {
+    return (machine, addressFields) -> {
+      machines.report(machine.facts().target(), "creating the swarm");
+      return machines.shell(machine.facts()).call("init", "{" + addressFields + pools.requestFields() + "}");
+    };
   }
 
   private void add() {
@@ -118,7 +133,7 @@ public final class ProvisionCommands {
       SwarmFacts swarm = SwarmFacts.read(in);
       Plan plan = new Planner(facts, swarm, packages, addresses).add(managers);
       if (isApproved(plan, "Swarm: " + swarm.id() + ", at " + swarm.joinAddress(), false, machines)) {
-        List<KnownSwarm.Member> members = new Setup(machines, plan, AddressPools.DEFAULT, in).apply();
+        List<KnownSwarm.Member> members = new Setup(machines, plan, creator(machines, AddressPools.DEFAULT), in).apply();
         SwarmContext.inUse(in).ifPresent(context -> context.remember(SwarmFacts.read(in), members));
         in.out().println(targets.size() == 1 ? "The node is ready." : "The nodes are ready.");
         LossReport.printForSwarm(in);
@@ -127,7 +142,7 @@ public final class ProvisionCommands {
   }
 
   /** Shows the plan, and returns false for a dry run. */
-  private boolean isApproved(Plan plan, String destination, boolean replacesContext, Machines machines) {
+  boolean isApproved(Plan plan, String destination, boolean replacesContext, Machines machines) {
     plan.text(in.terminalWidth()).forEach(in.out()::println);
     in.out().println(destination);
     in.out().flush();

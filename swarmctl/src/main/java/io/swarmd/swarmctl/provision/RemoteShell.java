@@ -28,7 +28,8 @@ final class RemoteShell implements AutoCloseable {
 
   private static final List<String> SSH_OPTIONS = List.of("-T", "-o", "ConnectTimeout=30", "-o", "ServerAliveInterval=15",
       "-o", "ServerAliveCountMax=8", "-o", "ClearAllForwardings=yes", "-o", "RemoteCommand=none");
-  private static final List<String> SCRIPTS = List.of("session.sh", "inspect.sh", "install.sh", "swarm.sh", "maintain.sh");
+  private static final List<String> SCRIPTS =
+      List.of("session.sh", "inspect.sh", "install.sh", "swarm.sh", "restore.sh", "maintain.sh");
   private static final Pattern REPLY = Pattern.compile("@swarmctl (\\S+) ?(.*)");
   private static final int MAX_ERROR_LINES = 25;
 

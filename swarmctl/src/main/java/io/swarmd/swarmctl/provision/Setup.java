@@ -34,17 +34,24 @@ final class Setup {
   private static final String NETWORK_ADVICE = "Nodes must reach each other at the plan's addresses (--advertise-addr). To open "
       + "ufw or firewalld on existing nodes, name them too.";
 
+  /** Starts the swarm on its first machine. */
+  interface Founder {
+
+    /** @param addressFields the members of Docker's request that give the node's addresses */
+    Replies init(MachinePlan machine, String addressFields);
+  }
+
   private final Machines machines;
   private final Plan plan;
-  private final AddressPools pools;
+  private final Founder founder;
   private final Invocation manager;
   private final Map<SshTarget, String> nodeIds = new ConcurrentHashMap<>();
 
   /** @param manager connects on first use, when the swarm exists */
-  Setup(Machines machines, Plan plan, AddressPools pools, Invocation manager) {
+  Setup(Machines machines, Plan plan, Founder founder, Invocation manager) {
     this.machines = machines;
     this.plan = plan;
-    this.pools = pools;
+    this.founder = founder;
     this.manager = manager;
     plan.machines().forEach(machine -> nodeIds.put(machine.facts().target(), machine.facts().nodeId()));
   }
@@ -96,16 +103,14 @@ final class Setup {
       shell.call("grant_access", machine.facts().user());
     } else if (machine.facts().hasUnfinishedJoin(plan.swarm().id())) {
       shell.call("finish");
-    } else if (machine.facts().hasUnfinishedInit() && plan.swarm().nodes().size() == 1) {
-      shell.call("mark_founder", machine.facts().nodeId());
+    } else if (machine.facts().hasUnfinishedInit(plan.founding()) && plan.swarm().nodes().size() == 1) {
+      shell.call("mark_founder", plan.founding().word(), machine.facts().nodeId());
     }
   }
 
   private void init(MachinePlan machine) {
     requirePassed(machine, List.of(""));
-    report(machine, "creating the swarm");
-    String request = "{" + addressFields(machine) + pools.requestFields() + "}";
-    shell(machine).call("mark_founder", entered(machine, shell(machine).call("init", request)));
+    shell(machine).call("mark_founder", plan.founding().word(), entered(machine, founder.init(machine, addressFields(machine))));
   }
 
   private void join(MachinePlan machine, SwarmFacts swarm) {
@@ -138,8 +143,7 @@ final class Setup {
 
   private CheckResult check(MachinePlan machine, String joinAddress) {
     List<String> flags = new ArrayList<>(List.of("--data-path-port", plan.swarm().dataPathPort(), "--join-addr", joinAddress));
-    String version = machine.swarmd().map(ServerPackage::version).orElse(machine.facts().version());
-    if (ServerPackage.VERSIONS.compare(version, Release.SIXTH.toString()) < 0) {
+    if (ServerPackage.VERSIONS.compare(machine.version(), Release.SIXTH.toString()) < 0) {
       return CheckResult.ofFifthRelease(shell(machine).call("check", flags));
     }
     flags.addAll(List.of("--format", "json"));

@@ -27,10 +27,14 @@ record SwarmContext(Invocation in, String name) {
   static final Flag NAME = Flag.text("--name", "swarm", "name of the docker context to create");
 
   static SwarmContext of(Invocation in) {
+    return of(in, NAME.shownDefault());
+  }
+
+  static SwarmContext of(Invocation in, String defaultName) {
     if (Stream.of(Program.CONTEXT.name(), Program.SOCKET, "-H").anyMatch(in::given)) {
       throw new UsageException("--context, --host and --socket select an existing swarm: name the new context with --name");
     }
-    String name = in.given(NAME.name()) ? in.text(NAME.name()) : NAME.shownDefault();
+    String name = in.given(NAME.name()) ? in.text(NAME.name()) : defaultName;
     if (name.equals("default") || !name.matches("[a-zA-Z0-9][\\w.+-]+")) {
       throw NAME.refusal(name, "must be two or more letters, digits or _.+-, and not \"default\"");
     }
@@ -127,6 +131,32 @@ record SwarmContext(Invocation in, String name) {
           in.at(Destination.HOST + host).managerNode().identify(IdentifyRequest.getDefaultInstance()).getNodeId(), host));
     } catch (StatusException olderOrUnreachable) {
       return Optional.empty();
+    }
+  }
+
+  /**
+   * Points the context at a restored swarm, unless it may belong to another one. Returns whether it did.
+   *
+   * @param isDrill the original swarm may still run, so it keeps its context
+   */
+  boolean moveTo(Plan plan, SwarmFacts restored, SshTarget manager, boolean isDrill) {
+    DockerContext context = stored();
+    boolean isOwn = named(plan, context.host()).isPresent() || (!isDrill && context.swarm().id().equals(restored.id()));
+    try {
+      if (context.host().isEmpty()) {
+        context.save(manager, "swarmctl cluster restore");
+      } else if (isOwn) {
+        context.update(manager.url(), context.swarm());
+      } else {
+        return false;
+      }
+      if (!isDrill) {
+        context.use();
+      }
+      return true;
+    } catch (IOException unwritten) {
+      in.warn(List.of("the context " + name + " cannot be saved: " + unwritten.getMessage()));
+      return false;
     }
   }
 

@@ -28,6 +28,12 @@ record SwarmFacts(Cluster cluster, List<Node> nodes) {
     return new SwarmFacts(cluster, manager.listNodes());
   }
 
+  /** Without the nodes that a restored swarm has lost, whose names and addresses the new machines may have. */
+  SwarmFacts withoutLostNodes(List<MachineFacts> machines) {
+    return new SwarmFacts(cluster, nodes.stream()
+        .filter(node -> isReady(node) || machines.stream().anyMatch(machine -> machine.nodeId().equals(node.getId()))).toList());
+  }
+
   boolean exists() {
     return !id().isEmpty();
   }

@@ -107,7 +107,7 @@ public final class StackCommands {
                 LOGIN), Progress.FLAGS, List.of(RevisionProgress.WAIT_STABLE, QUIET)),
             in -> ComposeFiles.deploy(in))
             .alias("up"),
-        StackBackupCommands.backup(),
+        StackBackupCommands.backup(), StackRestoreCommand.command(),
         Command.of("config", "Print the merged Compose files in long form", "",
             ArgumentRule.none("config command takes no arguments"), List.of(FILES, PROFILES, ENV_FILES),
             in -> ComposeFiles.print(in)),

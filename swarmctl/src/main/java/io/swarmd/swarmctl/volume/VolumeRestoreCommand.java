@@ -28,8 +28,6 @@ import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.lookup.Names;
 import io.swarmd.swarmctl.service.LeaderRelease;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -57,18 +55,13 @@ final class VolumeRestoreCommand {
         });
   }
 
-  /** A date includes the whole day. */
   private static Predicate<BackupSnapshot> wanted(String typed) {
     if (isId(typed)) {
       return snapshot -> snapshot.getId().startsWith(typed);
     }
-    try {
-      String text = typed.contains(":") ? typed.replaceFirst(" ", "T") : typed + "T23:59:59";
-      Instant last = OffsetDateTime.parse(text.matches(".*T[0-9:.]+") ? text + "Z" : text).toInstant();
-      return snapshot -> !time(snapshot).isAfter(last);
-    } catch (DateTimeParseException unreadable) {
-      throw new UsageException(AT.name() + ": write a time such as 2027-01-31T03:00:00Z, a day, or an ID from 'volume backups'");
-    }
+    Instant last = BackupTime.parse(typed).orElseThrow(() ->
+        new UsageException(AT.name() + ": write a time such as 2027-01-31T03:00:00Z, a day, or an ID from 'volume backups'"));
+    return snapshot -> !time(snapshot).isAfter(last);
   }
 
   private static boolean isId(String typed) {

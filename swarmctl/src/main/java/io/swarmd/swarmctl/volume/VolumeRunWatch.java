@@ -2,14 +2,22 @@ package io.swarmd.swarmctl.volume;
 
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.v1.BackupReview;
+import io.swarmd.api.v1.DataRestore;
+import io.swarmd.api.v1.RestoreTestResult;
 import io.swarmd.api.v1.VolumeBackupRequest;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
+import io.swarmd.model.backup.RestoreTests;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.text.VisibleText;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /** Follows a backup or restore to its end, across leader changes. The run continues if this program exits. */
 public final class VolumeRunWatch {
@@ -34,6 +42,41 @@ public final class VolumeRunWatch {
     in.warn(VolumeBackup.reviewProblem(state).stream().toList());
   }
 
+  /** Waits for a restore test, and prints its result. */
+  public static void awaitTest(Invocation in, String volume, VolumeRun begun) {
+    RestoreTestResult result = awaitSuccess(in, volume, begun).getTested();
+    String text = VisibleText.value(RestoreTests.describe(result));
+    if (result.getOutcome() == RestoreTestResult.Outcome.FAILED || result.getOutcome() == RestoreTestResult.Outcome.SKIPPED) {
+      throw new CommandException(text + result.getLog().lines().map(line -> "\n  " + VisibleText.value(line))
+          .collect(Collectors.joining()));
+    }
+    in.out().println(VolumeNames.describe(volume) + ", backup of " + Instant.ofEpochSecond(result.getBackupTime().getSeconds())
+        + ": " + text);
+  }
+
+  /** Waits for all, and prints those that succeed. Returns the failures. */
+  public static List<String> awaitRestores(Invocation in, List<DataRestore> restores) {
+    List<String> failures = new ArrayList<>();
+    for (DataRestore restore : restores) {
+      try {
+        awaitSuccess(in, restore.getName(), restore.getRun());
+        in.out().println(VolumeNames.describe(restore.getName()) + " on " + restore.getNodeName()
+            + (restore.getRun().hasUndo() ? " has its previous files again" : " is restored"));
+      } catch (CommandException failure) {
+        failures.add(VolumeNames.describe(restore.getName()) + ": " + failure.getMessage());
+      }
+    }
+    return failures;
+  }
+
+  /** One line of a plan. */
+  public static String describe(DataRestore restore) {
+    String backup = restore.hasBackupTime() ? "the backup of " + Instant.ofEpochSecond(restore.getBackupTime().getSeconds())
+        : "the restore in progress";
+    return VolumeNames.describe(restore.getName()) + " on " + restore.getNodeName() + ": "
+        + (restore.getRun().hasUndo() ? "its files from before the last restore" : backup);
+  }
+
   static VolumeBackupState awaitSuccess(Invocation in, String volume, VolumeRun begun) {
     VolumeBackupState state = awaitEnd(in, volume, begun);
     VolumeRun ended = result(state, begun);
@@ -44,7 +87,7 @@ public final class VolumeRunWatch {
   }
 
   static VolumeRun result(VolumeBackupState state, VolumeRun begun) {
-    VolumeRun ended = VolumeBackup.isRestore(begun) ? state.getLastRestore() : state.getLastBackup();
+    VolumeRun ended = VolumeBackup.lastLike(begun, state);
     if (!ended.getId().equals(begun.getId())) {
       throw new CommandException("superseded by another backup or restore: see \"swarmctl volume ls\"");
     }

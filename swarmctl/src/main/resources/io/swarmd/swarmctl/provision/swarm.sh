@@ -32,9 +32,9 @@ enter() {
 
 init() { enter create /swarm/init "$1"; }
 
-# mark_founder NODE_ID
+# mark_founder NOTE NODE_ID
 mark_founder() {
-  echo "create $1" > $unfinished.new
+  echo "$1 $2" > $unfinished.new
   sync $unfinished.new
   mv $unfinished.new $unfinished
 }

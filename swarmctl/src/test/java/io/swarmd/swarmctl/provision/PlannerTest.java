@@ -111,7 +111,8 @@ class PlannerTest {
       missing=;version=0.6;state=error;unfinished=join ours | repeat the unfinished join""")
   void plansOnlyWhatIsMissing(String facts, String changes) {
     swarmOf(1, 1);
-    assertThat(String.join("; ", planner(machine(2, facts)).add(DEFAULT).machines().getFirst().changes())).isEqualTo(changes);
+    assertThat(String.join("; ", planner(machine(2, facts)).add(DEFAULT).machines().getFirst().changes(Founding.CREATE)))
+        .isEqualTo(changes);
   }
 
   @Test

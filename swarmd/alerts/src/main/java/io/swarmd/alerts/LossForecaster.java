@@ -133,7 +133,8 @@ final class LossForecaster {
     if (failures.nodesOf(service).stream().anyMatch(id -> !id.equals(node.getId()))) {
       return losesReplicas && !ServiceMode.of(service).everyNode() ? Set.of(Code.FEWER_REPLICAS) : Set.of();
     }
-    Optional<SoleImages.Copy> copy = images.lostWith(node.getId(), service, view).map(SoleImages.SoleImage::copy);
+    Optional<SoleImages.Copy> copy = images.lostWith(node.getId(), service, view).map(SoleImages.SoleImage::copy)
+        .filter(_ -> !SafeBackup.hasImageOf(service, node.getId(), view));
     if (copy.isPresent()) {
       codes.remove(Code.INTERRUPTED);
       codes.add(copy.get() == SoleImages.Copy.IMPOSSIBLE ? Code.NO_IMAGE : Code.IMAGE_NOT_COPIED_YET);

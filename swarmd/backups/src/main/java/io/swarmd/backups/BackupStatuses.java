@@ -5,16 +5,20 @@ import io.swarmd.api.v1.ObjectStatus.Level;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.backups.volume.BackedUpVolumes;
 import io.swarmd.leader.homes.LocalVolumeStatuses;
+import io.swarmd.model.backup.ImageBackupRecord;
+import io.swarmd.model.backup.RestoreTests;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.feature.InternalRecord;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.problem.ProblemRules;
+import io.swarmd.model.service.Stack;
 import io.swarmd.model.status.NextStep;
 import io.swarmd.model.status.StateName;
 import io.swarmd.model.status.StatusRules;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.home.MountedVolumes;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +31,7 @@ final class BackupStatuses {
 
   /** Members see those of their volumes, and viewers see no reasons. */
   static Stream<ObjectStatus> of(StoreView visible, Instant now) {
-    return Stream.concat(ofSwarm(visible, now),
+    return Stream.concat(Stream.concat(ofSwarm(visible, now), ofImages(visible)),
         BackedUpVolumes.resources(visible).stream().flatMap(resource -> VolumeBackup.of(resource).stream())
             .flatMap(state -> ofVolume(state, visible, now)
                 .map(status -> LocalVolumeStatuses.named(state.getVolume(), status, visible)).stream()));
@@ -41,12 +45,29 @@ final class BackupStatuses {
     // A problem lasts until the next run has succeeded.
     ObjectStatus.Builder status = state.hasRun() ? inProgress(state, now).setLevel(Level.WARNING)
         : StateName.BACKUP_PROBLEM.with(Level.WARNING, "")
-            .setNextStep(NextStep.RETRY_BACKUP.text(state.getVolume()));
+            .setNextStep(nextStep(state, problems.size(), view));
     status.setReason(ProblemRules.line(String.join("; ", problems.values())));
     problems.forEach((id, text) ->
         status.addAlerts(ProblemRules.of(StatusRules.BACKUP, id, "volume " + state.getVolume(), text)));
     return Optional.of(status.setCause(BackedUpVolumes.home(state.getVolume(), view).filter(NodeFitness::down)
         .map(node -> StatusRules.causedByNode(node.getId())).orElse("")));
+  }
+
+  private static String nextStep(VolumeBackupState state, int problems, StoreView view) {
+    Optional<String> stack = MountedVolumes.users(state.getVolume(), view).stream()
+        .map(service -> Stack.of(service.getSpec().getAnnotations())).filter(name -> !name.isEmpty()).findFirst();
+    return RestoreTests.hasFailed(state) && problems == 1 && stack.isPresent() ? NextStep.RETEST_BACKUP.text(stack.get())
+        : NextStep.RETRY_BACKUP.text(state.getVolume());
+  }
+
+  /** Only admins see the record. */
+  private static Stream<ObjectStatus> ofImages(StoreView visible) {
+    return ImageBackupRecord.read(visible.get(Table.RESOURCE, ImageBackupRecord.ID)
+            .filter(stored -> !InternalRecord.isUnreadable(stored))).stream()
+        .flatMap(backup -> ImageBackupRecord.problem(backup).stream().map(text -> ProblemRules.of(StatusRules.BACKUP,
+            "image " + backup.getImage().getReference() + " " + backup.getTarget(),
+            "image " + backup.getImage().getName(), text)))
+        .map(problem -> StateName.BACKUP_PROBLEM.of(problem.build(), NextStep.CHECK_DESTINATION.text()));
   }
 
   private static ObjectStatus.Builder inProgress(VolumeBackupState state, Instant now) {

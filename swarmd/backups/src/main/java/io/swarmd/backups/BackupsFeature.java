@@ -25,6 +25,7 @@ import io.swarmd.restic.Restic;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.group.ManagerGroup;
+import io.swarmd.store.image.ImageCopies;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -52,6 +53,11 @@ public record BackupsFeature(BackupNodes nodes, BackupKeepers keepers, Optional<
         Optional.of(new TargetDirectoriesService(store, rpc)), new SecureRandom());
   }
 
+  /** The backups of images, which need what the leader knows about their copies. */
+  public ManagerFeature ofImages(ImageCopies copies) {
+    return new ImageBackupsFeature(nodes, copies);
+  }
+
   public BackupKeeper keeperIn(Path stateDirectory) {
     return new BackupKeeper(stateDirectory.resolve("backups"), target -> new Restic(target, directoryCalls()));
   }
@@ -70,7 +76,8 @@ public record BackupsFeature(BackupNodes nodes, BackupKeepers keepers, Optional<
   public List<BindableService> services(ManagerContext manager) {
     return Stream.<BindableService>concat(directories.stream(), Stream.of(new BackupTargetsService(manager, directoryCalls()),
         new VolumeBackupsService(manager, SnapshotLister.withRestic(directoryCalls()), directoryCalls()),
-        new StackBackupsService(manager), new SwarmBackupsService(manager))).toList();
+        new StackBackupsService(manager, SnapshotLister.withRestic(directoryCalls())),
+        new SwarmBackupsService(manager))).toList();
   }
 
   @Override

@@ -39,9 +39,9 @@ final class BackupEntries {
       case "UndoVolumeRestore" -> ofVolume(line, "restore", changes, run -> "undo" + onNode(run, after));
       case "CancelVolumeRun" -> ofVolume(line, "update", changes, run -> "cancel the " + VolumeBackup.kind(run));
       case "AcceptVolumeBackups" -> ofVolume(line, "update", changes, _ -> "accept the change in its backups");
-      case "BackUpStack" -> Optional.of(line.with("action", "backup").with("kind", Table.VOLUME.name()).with("name",
-          truncate(changed(Resource.class, changes).stream().flatMap(resource -> VolumeBackup.of(resource).stream())
-              .map(VolumeBackupState::getVolume).collect(Collectors.joining(", ")))));
+      case "BackUpStack" -> Optional.of(ofVolumes(line, "backup", changes));
+      case "TestStackBackups" -> Optional.of(ofVolumes(line, "backup", changes).with("detail", "restore test"));
+      case "RestoreStack", "RestoreLostData" -> Optional.of(ofVolumes(line, "restore", changes));
       case "SetBackupPolicy" -> Optional.of(line.with("action", "update").with("kind", Table.CLUSTER.name())
           .with("detail", "the backup policy"));
       case "AddBackupTarget" -> ofTarget(line, "create", changes);
@@ -57,6 +57,12 @@ final class BackupEntries {
     return changed(Resource.class, changes).stream().flatMap(resource -> VolumeBackup.of(resource).stream()).findFirst()
         .map(state -> line.with("action", action).with("kind", Table.VOLUME.name()).with("name", truncate(state.getVolume()))
             .with("detail", truncate(detail.apply(state.getRun()))));
+  }
+
+  private static Line ofVolumes(Line line, String action, List<Change<?>> changes) {
+    return line.with("action", action).with("kind", Table.VOLUME.name()).with("name",
+        truncate(changed(Resource.class, changes).stream().flatMap(resource -> VolumeBackup.of(resource).stream())
+            .map(VolumeBackupState::getVolume).collect(Collectors.joining(", "))));
   }
 
   private static String onNode(VolumeRun run, StoreView after) {

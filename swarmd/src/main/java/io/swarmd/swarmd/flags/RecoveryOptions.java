@@ -21,12 +21,15 @@ public final class RecoveryOptions {
   @Option(names = "--restore-key", paramLabel = "KEY", description = "Key that decrypts the backup: SWMKEY-1-...")
   String restoreKey = "";
 
+  @Option(names = "--restore-drill", description = "Make the backup targets of the restored cluster read-only")
+  boolean isDrill;
+
   @Option(names = "--late-renewal", paramLabel = "DAYS", description =
       "Days after expiry during which this manager still renews a node's certificate; 0 to disable (default ${DEFAULT-VALUE})")
   public int lateRenewal = (int) NodeCertificateService.LATE_RENEWAL.toDays();
 
   /** A backup file and the key that decrypts it. */
-  public record Backup(Path file, UnlockKey key) {}
+  public record Backup(Path file, UnlockKey key, boolean isDrill) {}
 
   /** Whether the flags make the node start from other data than it had when it stopped. */
   boolean isAsked() {
@@ -44,6 +47,9 @@ public final class RecoveryOptions {
     if (backup == null && !restoreKey.isEmpty()) {
       throw new InvalidOption("--restore-key without --restore: specify the backup to decrypt");
     }
+    if (backup == null && isDrill) {
+      throw new InvalidOption("--restore-drill without --restore: specify the backup to restore");
+    }
     if (lateRenewal < 0) {
       throw new InvalidOption("--late-renewal: " + lateRenewal + " is not a valid number of days");
     }
@@ -54,7 +60,7 @@ public final class RecoveryOptions {
   public Optional<Backup> backup() {
     try {
       return backup == null ? Optional.empty()
-          : Optional.of(new Backup(backup, UnlockKey.parse(restoreKey)));
+          : Optional.of(new Backup(backup, UnlockKey.parse(restoreKey), isDrill));
     } catch (IdentityException malformed) {
       throw new InvalidOption("--restore-key: " + malformed.getMessage()
           + ": give the key that was given or printed when the backup was taken, SWMKEY-1-...");

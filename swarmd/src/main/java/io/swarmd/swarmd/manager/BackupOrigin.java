@@ -1,11 +1,15 @@
 package io.swarmd.swarmd.manager;
 
+import io.swarmd.api.Secret;
 import io.swarmd.identity.certificate.NodeCredentials;
 import io.swarmd.identity.certificate.RootCertificates;
 import io.swarmd.identity.lock.UnlockKey;
+import io.swarmd.model.backup.RestoredRecords;
 import io.swarmd.raftstore.backup.BackupContents;
 import io.swarmd.raftstore.backup.BackupException;
 import io.swarmd.raftstore.backup.BackupFile;
+import io.swarmd.store.ReplicatedLog.Stored;
+import io.swarmd.store.Table;
 import io.swarmd.swarmd.flags.InvalidOption;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -15,8 +19,9 @@ import java.util.Optional;
  * A backup as the origin of a cluster.
  *
  * @param key decrypts it
+ * @param isDrill the swarm that made it may still run, and write to the same targets
  */
-public record BackupOrigin(Path file, UnlockKey key) implements ImportedCluster {
+public record BackupOrigin(Path file, UnlockKey key, boolean isDrill) implements ImportedCluster {
 
   @Override
   public String flag() {
@@ -26,10 +31,16 @@ public record BackupOrigin(Path file, UnlockKey key) implements ImportedCluster 
   @Override
   public BackupContents read() {
     try {
-      return BackupFile.read(file, key);
+      BackupContents contents = BackupFile.read(file, key);
+      return !isDrill ? contents
+          : new BackupContents(contents.manifest(), contents.objects().stream().map(BackupOrigin::forDrill).toList());
     } catch (BackupException unusable) {
       throw new InvalidOption(flag() + ": " + unusable.getMessage());
     }
+  }
+
+  private static Stored forDrill(Stored stored) {
+    return stored.object() instanceof Secret secret ? new Stored(Table.SECRET, RestoredRecords.forDrill(secret)) : stored;
   }
 
   @Override

@@ -194,7 +194,7 @@ final class ManagerParts implements AutoCloseable {
         historyStorage, new SwarmHistory.Sources(statuses, usage::list, usage.proxies()));
     this.features = List.of(routes, backups, homes, stacks, new AlertsFeature(new HttpWebhook(workers), board),
         new ImageCopiesFeature(imageCalls, new SecureRandom(), soleImages), new EvacuationsFeature(soleImages),
-        new HistoryFeature(history));
+        backups.ofImages(soleImages), new HistoryFeature(history));
     if (RECORDS_HISTORY) {
       history.start();
     }

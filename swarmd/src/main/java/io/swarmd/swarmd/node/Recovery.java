@@ -44,7 +44,7 @@ final class Recovery {
 
   private static Optional<ImportedCluster> origin(Options options) {
     return options.takeOver.isRequested() ? Optional.of(TakeOver.of(options))
-        : options.recovery.backup().map(backup -> new BackupOrigin(backup.file(), backup.key()));
+        : options.recovery.backup().map(backup -> new BackupOrigin(backup.file(), backup.key(), backup.isDrill()));
   }
 
   /** Whether the directory is filled from a backup or a Docker Engine, which have their own checks of it. */

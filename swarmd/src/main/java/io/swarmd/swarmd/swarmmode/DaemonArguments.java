@@ -15,10 +15,11 @@ import java.util.stream.Stream;
 record DaemonArguments(List<String> common, List<String> first) {
 
   private static final String FORCED = "--force-new-cluster";
+  private static final String DRILL = "--restore-drill";
   /** Flags that create a node in an empty directory, and are rejected once there is one. */
-  private static final Set<String> IMPORT_FLAGS = Set.of("--restore", "--restore-key", "--take-over");
+  private static final Set<String> IMPORT_FLAGS = Set.of("--restore", "--restore-key", DRILL, "--take-over");
   private static final Set<String> FIRST_NODE_FLAGS = Set.of("--join-addr", "--join-token", "--restore", "--restore-key",
-      "--take-over", FORCED);
+      DRILL, "--take-over", FORCED);
 
   static DaemonArguments of(List<String> arguments) {
     return without(FIRST_NODE_FLAGS, arguments);
@@ -44,7 +45,7 @@ record DaemonArguments(List<String> common, List<String> first) {
     List<String> first = new ArrayList<>();
     for (int at = 0; at < arguments.size(); at++) {
       String word = arguments.get(at);
-      boolean isOfFirst = flags.contains(word) && !word.equals(FORCED);
+      boolean isOfFirst = flags.contains(word) && !word.equals(FORCED) && !word.equals(DRILL);
       List<String> kept = flags.contains(word.replaceAll("=.*", "")) ? first : common;
       kept.add(word);
       if (isOfFirst && at + 1 < arguments.size()) {

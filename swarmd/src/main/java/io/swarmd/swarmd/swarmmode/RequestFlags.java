@@ -26,6 +26,8 @@ final class RequestFlags {
     if (founding.forceNewCluster()) {
       flags.add("--force-new-cluster");
     }
+    founding.restore().ifPresent(backup -> flags.addAll(List.of("--restore", backup.file(), "--restore-key", backup.key(),
+        "--restore-drill=" + backup.isDrill())));
     flags.addAll(availability(founding.availability()));
     return flags;
   }

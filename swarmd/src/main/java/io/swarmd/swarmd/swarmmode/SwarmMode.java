@@ -168,7 +168,11 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
         throw reason;
       }
       if (!files.exists() && DaemonArguments.importsData(flags)) {
-        restorationFailure.complete(reason.getMessage());
+        if (DaemonArguments.importsData(arguments.first())) {
+          restorationFailure.complete(reason.getMessage());
+        } else {
+          state = new Inactive();
+        }
         throw reason;
       }
       log.warn("the node failed to start, retrying in {} s: {}", pause.toSeconds(), reason.getMessage());

@@ -53,9 +53,6 @@ class GuidesTest {
           if (page.steps().stream().anyMatch(step -> step.command().equals("bring-shop"))) {
             prepareShop();
           }
-          if (page.steps().stream().anyMatch(step -> step.command().startsWith("start-s3"))) {
-            Tools.need("weed", "restic", "pg_ctlcluster");
-          }
           if (page.steps().stream().anyMatch(step -> step.command().startsWith("grpcurl"))) {
             Tools.need("grpcurl", "protoc", "grpc_python_plugin");
           }

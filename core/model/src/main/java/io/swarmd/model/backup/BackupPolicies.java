@@ -39,8 +39,9 @@ public final class BackupPolicies {
     VolumeBackupPlan before = request.getStack().isEmpty() ? policy.getSwarm()
         : policy.getStacksOrDefault(request.getStack(), VolumeBackupPlan.getDefaultInstance());
     // Merging skips empty fields.
-    return VolumeBackupPlan.newBuilder().setSchedule(DEFAULT_SCHEDULE).setKeep(BackupLabels.DEFAULT_KEEP).mergeFrom(before)
-        .mergeFrom(VolumeBackupPlan.newBuilder().setSchedule(request.getSchedule().strip())
+    return VolumeBackupPlan.newBuilder().setSchedule(DEFAULT_SCHEDULE).setKeep(BackupLabels.DEFAULT_KEEP)
+        .setTests(RestoreTests.WEEKLY).mergeFrom(before)
+        .mergeFrom(VolumeBackupPlan.newBuilder().setSchedule(request.getSchedule().strip()).setTests(request.getTests().strip())
             .setTarget(request.getTarget().strip()).setKeep(request.getKeep().strip()).build()).build();
   }
 
@@ -50,6 +51,9 @@ public final class BackupPolicies {
       BackupLabels.schedule(plan);
     } catch (InvalidScheduleException unreadable) {
       return Optional.of("schedule: " + unreadable.getMessage());
+    }
+    if (!List.of(RestoreTests.WEEKLY, RestoreTests.NEVER).contains(plan.getTests())) {
+      return Optional.of("tests: write " + RestoreTests.WEEKLY + " or " + RestoreTests.NEVER);
     }
     return RetentionPolicy.parse(plan.getKeep()).isPresent() ? Optional.empty() : Optional.of("keep: " + BackupLabels.KEEP_HINT);
   }

@@ -1,6 +1,7 @@
 package io.swarmd.model.backup;
 
 import io.swarmd.api.Resource;
+import io.swarmd.api.Secret;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.model.sticky.HomeData;
 import io.swarmd.model.sticky.SlotHome;
@@ -16,7 +17,14 @@ public final class RestoredRecords {
     Optional<Resource> stored = Optional.of(backedUp);
     return VolumeHome.of(backedUp).map(home -> home.unverified().resource(stored))
         .or(() -> VolumeBackup.of(backedUp).map(state -> VolumeBackup.resource(withoutPendingWork(state), stored)))
+        .or(() -> ImageBackupRecord.withoutRuns(backedUp))
         .orElseGet(() -> SlotHome.of(backedUp).isPresent() ? HomeData.unverifiedSlot(backedUp) : backedUp);
+  }
+
+  /** Makes a target read-only, and returns other secrets as they are. */
+  public static Secret forDrill(Secret backedUp) {
+    return TargetSecrets.of(backedUp).map(target -> TargetSecrets.with(target.toBuilder().setReadOnly(true).build(), backedUp))
+        .orElse(backedUp);
   }
 
   /** Repeating a restore or a deletion would destroy what was written since. */

@@ -47,6 +47,11 @@ public record SnapshotHistory(String volume, String swarmId, List<BackupSnapshot
     return backups().stream().filter(each -> !SnapshotTags.isForeign(each, swarmId)).toList();
   }
 
+  /** The backups that a time may select: this swarm's, or if there are none, those of others. */
+  public List<BackupSnapshot> selectable() {
+    return candidates().isEmpty() ? backups() : candidates();
+  }
+
   /** Pairs each of this swarm's backups after that time with the one before it. */
   private List<BackupAnomaly> pairsAfter(Timestamp acceptedUntil) {
     List<BackupAnomaly> pairs = new ArrayList<>();

@@ -65,6 +65,16 @@ public final class SnapshotTags {
     return !swarm(snapshot).isEmpty() && !swarm(snapshot).equals(swarmId);
   }
 
+  /** Empty for data outside of stacks, and before release 0.7. */
+  public static String stack(BackupSnapshot snapshot) {
+    return value(snapshot, STACK);
+  }
+
+  /** Backups that a schedule or a command started together have the same. Empty if {@link #stack} is. */
+  public static String run(BackupSnapshot snapshot) {
+    return value(snapshot, RUN);
+  }
+
   /** Empty if the volume had no stamp. */
   public static String identity(BackupSnapshot snapshot) {
     return value(snapshot, IDENTITY);

@@ -58,6 +58,11 @@ public final class TargetSecrets {
     return secret.build();
   }
 
+  /** The stored secret with other settings. */
+  public static Secret with(BackupTarget target, Secret stored) {
+    return secret(target).toBuilder().setMeta(stored.getMeta()).build();
+  }
+
   /** The annotations that determine the owning team: the name, as for a volume. */
   public static Annotations owner(String name) {
     return Annotations.newBuilder().setName(name).build();

@@ -68,7 +68,8 @@ public final class VolumeBackup {
 
   /** Whether managers before 0.7 would fail to continue the run. */
   public static boolean needsSeventhRelease(VolumeBackupState state) {
-    return VolumeNames.isDirectory(state.getVolume()) || BackupLabels.pausesTasks(state.getRun().getPlan());
+    return VolumeNames.isDirectory(state.getVolume()) || BackupLabels.pausesTasks(state.getRun().getPlan())
+        || state.getRun().getIsTest() || state.getRun().getTogetherCount() > 0;
   }
 
   /** The id of a snapshot, as restic lists it. */
@@ -100,6 +101,12 @@ public final class VolumeBackup {
     if (hasFailed(state.getLastBackup())) {
       shown.getLastBackupBuilder().setError(HIDDEN);
     }
+    if (hasFailed(state.getLastTest())) {
+      shown.getLastTestBuilder().setError(HIDDEN);
+    }
+    if (!state.getTested().getReason().isEmpty()) {
+      shown.getTestedBuilder().setReason(HIDDEN).clearLog();
+    }
     return shown.build();
   }
 
@@ -115,6 +122,14 @@ public final class VolumeBackup {
   public static boolean canUndo(VolumeBackupState state) {
     return state.getReplacedList().stream().anyMatch(data -> !data.getDisposable()
         && data.getNodeId().equals(state.getUndo().getNodeId()) && data.getVolume().equals(state.getUndo().getName()));
+  }
+
+  /** The last ended run of the same kind. */
+  public static VolumeRun lastLike(VolumeRun run, VolumeBackupState state) {
+    if (run.getIsTest()) {
+      return state.getLastTest();
+    }
+    return isRestore(run) ? state.getLastRestore() : state.getLastBackup();
   }
 
   /** Identifies a step: the run without what the leader may change during it. */
@@ -166,6 +181,9 @@ public final class VolumeBackup {
     scheduleProblem(state, now).ifPresent(text -> all.put(id, text));
     boolean damaged = state.getReviewsMap().values().stream().anyMatch(review -> !review.getDamage().isEmpty());
     reviewProblem(state).ifPresent(text -> all.put(id + (damaged ? " repository" : " contents"), text));
+    if (RestoreTests.hasFailed(state)) {
+      all.put(id + " test", "the restore test " + RestoreTests.describe(state.getTested()));
+    }
     return all;
   }
 
@@ -219,7 +237,7 @@ public final class VolumeBackup {
     if (run.getOutcomeUnknown()) {
       return "the outcome of the " + kind(run) + " is unknown: " + run.getError();
     }
-    return (isRestore(run) ? "the " + kind(run) + " failed: "
+    return (isRestore(run) || run.getIsTest() ? "the " + kind(run) + " failed: "
         : run.getStep() == Step.TIDY ? "the backup was created, but old ones were not removed: " : "the backup failed: ")
         + run.getError();
   }
@@ -227,6 +245,9 @@ public final class VolumeBackup {
   public static String kind(VolumeRun run) {
     if (run.hasUndo()) {
       return "undo";
+    }
+    if (run.getIsTest()) {
+      return "restore test";
     }
     return isRestore(run) ? "restore" : "backup";
   }
@@ -239,11 +260,15 @@ public final class VolumeBackup {
     if (!run.getCancelReason().isEmpty()) {
       return "is being cancelled";
     }
+    if (run.getIsTest() && run.getStep() == Step.CHECK) {
+      return "is running";
+    }
     return switch (run.getStep()) {
       case WAIT -> "is waiting for other backups, jobs or updates";
       case CHECK -> (BackupLabels.stopsTasks(run.getPlan()) ? "is uploading, before the tasks stop, to " : "is checking target ")
           + run.getPlan().getTarget();
-      case FETCH -> "is downloading from " + run.getPlan().getTarget();
+      case FETCH -> run.getFetched() ? "is waiting for the downloads of the stack's other data"
+          : "is downloading from " + run.getPlan().getTarget();
       case STOP -> "is stopping the tasks";
       case SAVE -> "is uploading to " + run.getPlan().getTarget();
       case SWAP -> "is replacing the files";
@@ -253,7 +278,8 @@ public final class VolumeBackup {
 
   /** For {@code volume ls}; empty if there is nothing to report. */
   public static String status(VolumeBackupState state, Instant now) {
-    return state.hasRun() ? (isRestore(state.getRun()) ? "a restore " : "a backup ") + describeStep(state.getRun())
+    return state.hasRun() ? (state.getRun().hasUndo() ? "a restore" : "a " + kind(state.getRun())) + " "
+        + describeStep(state.getRun())
         : problem(state, now).orElse(state.hasSaved()
             ? "backed up " + WireTime.instant(state.getSaved()).truncatedTo(ChronoUnit.SECONDS)
             : state.hasPlan() ? "no backup yet" : "");
@@ -267,6 +293,9 @@ public final class VolumeBackup {
     if (state.hasPlan()) {
       PlannedTimes.of(state.getTimes(), BackupLabels.schedule(plan), now).next().map(WireTime::timestamp)
           .ifPresent(summary::setNext);
+    }
+    if (state.hasTested()) {
+      summary.setTest(RestoreTests.outcome(state.getTested())).setTestedAt(state.getTested().getTestedAt());
     }
     return (state.hasSaved() ? summary.setLast(state.getSaved()) : summary).build();
   }

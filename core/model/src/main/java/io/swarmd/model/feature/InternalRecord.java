@@ -12,6 +12,7 @@ import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.DoorKeys;
 import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.HostCertificate;
+import io.swarmd.api.v1.ImageBackupState;
 import io.swarmd.api.v1.PrunedImages;
 import io.swarmd.api.v1.ReleasedRoutes;
 import io.swarmd.api.v1.RevisionContent;
@@ -23,6 +24,7 @@ import io.swarmd.api.v1.WebhookSettings;
 import io.swarmd.api.v1.WebhookState;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.backup.BackupPolicies;
+import io.swarmd.model.backup.ImageBackupRecord;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
@@ -79,6 +81,8 @@ public record InternalRecord(String key, Class<? extends Message> type, Optional
           "the backup state of the swarm: see 'swarmctl cluster backups'"),
       resource(BackupPolicies.EXTENSION, payload(BackupPolicy.getDefaultInstance()), Visibility.ADMINS,
           "the backup policy: use 'swarmctl backup enable' or 'swarmctl backup disable'").needs(Need.STACK_BACKUPS),
+      resource(ImageBackupRecord.EXTENSION, payload(ImageBackupState.getDefaultInstance()), Visibility.ADMINS,
+          "the backup state of images: see 'swarmctl backup ls'").needs(Need.STACK_BACKUPS),
       resource(PruneRecord.EXTENSION, payload(PrunedImages.getDefaultInstance()), Visibility.ADMINS,
           "the list of pruned images: see 'swarmctl image pruned'"),
       resource(StackRecord.EXTENSION, payload(StackHistory.getDefaultInstance()), Visibility.ADMINS,

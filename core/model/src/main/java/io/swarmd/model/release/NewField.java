@@ -144,6 +144,12 @@ public record NewField(FieldDescriptor field, Release since, MixedVersionAction 
       write(ServiceVersion.getDescriptor(), "last_good", Release.SIXTH),
       drop(Task.getDescriptor(), "monitor", Release.SIXTH, "a monitor period that the node confirms"),
       write(Rollout.getDescriptor(), "of_deploy", Release.SIXTH),
+      write(VolumeBackupPlan.getDescriptor(), "tests", Release.SEVENTH),
+      write(VolumeBackupState.getDescriptor(), "last_test", Release.SEVENTH),
+      write(VolumeBackupState.getDescriptor(), "tested", Release.SEVENTH),
+      write(VolumeRun.getDescriptor(), "together", Release.SEVENTH),
+      write(VolumeRun.getDescriptor(), "fetched", Release.SEVENTH),
+      write(VolumeRun.getDescriptor(), "is_test", Release.SEVENTH),
       drop(Task.getDescriptor(), "gate", Release.SEVENTH, "a readiness gate"));
 
   private static final Map<Descriptor, List<NewField>> GATED =

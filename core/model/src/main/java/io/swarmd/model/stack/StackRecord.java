@@ -8,6 +8,8 @@ import io.swarmd.api.v1.StackRevision;
 import io.swarmd.model.record.InternalResources;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.secret.InternalSecrets;
+import io.swarmd.model.time.WireTime;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -47,6 +49,13 @@ public final class StackRecord {
   /** The revision that managers work on. It is the newest. */
   public static Optional<StackRevision> active(StackHistory history) {
     return history.getRevisionsList().stream().filter(StackRecord::isActive).findFirst();
+  }
+
+  /** The revision that the services had at this time, as far as the history goes back. */
+  public static Optional<StackRevision> runningAt(StackHistory history, Instant time) {
+    return history.getRevisionsList().reversed().stream()
+        .filter(revision -> !WireTime.instant(revision.getCreatedAt()).isAfter(time)).findFirst()
+        .flatMap(revision -> revision.getRestored() ? find(history, revision.getBase()) : Optional.of(revision));
   }
 
   public static Optional<StackRevision> find(StackHistory history, long number) {

@@ -1,11 +1,15 @@
 package io.swarmd.store.backup;
 
 import io.swarmd.api.Secret;
+import io.swarmd.api.Service;
 import io.swarmd.api.v1.BackupReview;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.VolumeBackupState;
+import io.swarmd.model.backup.ImageBackupRecord;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.feature.InternalRecord;
+import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.time.WireTime;
@@ -26,6 +30,15 @@ public record SafeBackup(String target, Instant time) {
         .flatMap(state -> view.byIdPrefix(Table.SECRET, TargetSecrets.PREFIX).stream()
             .flatMap(target -> in(target, state, home, view).stream()))
         .max(Comparator.comparing(SafeBackup::time));
+  }
+
+  /** Whether the image of the service would return from a target after the loss of this node. */
+  public static boolean hasImageOf(Service service, String nodeId, StoreView view) {
+    String reference = ResolvedImages.exactReference(service.getSpec().getTask().getContainer());
+    return ImageBackupRecord.read(view.get(Table.RESOURCE, ImageBackupRecord.ID).filter(all -> !InternalRecord.isUnreadable(all)))
+        .stream().filter(backup -> backup.hasSavedAt() && backup.getImage().getReference().equals(reference))
+        .flatMap(backup -> view.get(Table.SECRET, TargetSecrets.id(backup.getTarget())).flatMap(TargetSecrets::of).stream())
+        .anyMatch(target -> outlives(target, nodeId, view));
   }
 
   private static Optional<SafeBackup> in(Secret stored, VolumeBackupState state, String home, StoreView view) {

@@ -126,12 +126,28 @@ public final class RevisionProgress {
         .orElseThrow(() -> new CommandException("revision " + number + " of stack " + stack + " no longer exists"));
   }
 
-  private StackRevision awaitFirstWrites() {
+  /** Returns once managers have written the services, whether or not these start. */
+  public void awaitWrites() {
+    if (number == 0) {
+      return;
+    }
+    StackRevision revision = readAfterWrites();
+    if (revision.hasFailure()) {
+      throw failure(revision);
+    }
+  }
+
+  private StackRevision readAfterWrites() {
     StackRevision revision = read();
     while (isOpen(revision) && revision.getWaitsFor().isEmpty()) {
       in.sleep(SHORT_INTERVAL);
       revision = read();
     }
+    return revision;
+  }
+
+  private StackRevision awaitFirstWrites() {
+    StackRevision revision = readAfterWrites();
     boolean continues = revision.getStepsList().stream()
         .anyMatch(step -> step.getVerified() || step.getProgress() == DeployStep.Progress.PENDING);
     if (revision.getState() == State.APPLYING && continues) {

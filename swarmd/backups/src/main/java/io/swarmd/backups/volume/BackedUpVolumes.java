@@ -150,7 +150,7 @@ public final class BackedUpVolumes {
   }
 
   /** Such a node has neither the pause mode nor host paths, and needs the readers stopped too. */
-  static Optional<String> beforeSeventh(Node node) {
+  public static Optional<String> beforeSeventh(Node node) {
     return Release.SEVENTH.isUnknownTo(node.getDescription())
         ? Optional.of("node " + Release.nameWithVersion(node) + " needs swarmd 0.7 for this: upgrade it") : Optional.empty();
   }

@@ -1,15 +1,24 @@
 package io.swarmd.backups.volume;
 
 import io.swarmd.api.v1.DataProtection;
+import io.swarmd.api.v1.ImageBackup;
 import io.swarmd.api.v1.VolumeBackupPlan;
+import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.backup.ImageBackupRecord;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.service.Stack;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
 import io.swarmd.store.backup.SafeBackup;
 import io.swarmd.store.home.Homes;
+import io.swarmd.store.image.NeededImage;
+import io.swarmd.store.stack.StoredStacks;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
 /** Describes how a volume or directory is protected. Pure. */
@@ -24,6 +33,8 @@ final class DataProtections {
         .setNodeName(Homes.named(data.name(), view).map(VolumeHome::nodeName).orElse(""));
     SafeBackup.of(data.name(), view)
         .ifPresent(backup -> row.setBackupTime(WireTime.timestamp(backup.time())).setBackupTarget(backup.target()));
+    BackedUpVolumes.state(data.name(), view).filter(VolumeBackupState::hasTested)
+        .map(state -> isOwner ? state : VolumeBackup.forViewers(state)).ifPresent(state -> row.setTested(state.getTested()));
     Optional<VolumeBackupPlan> plan = BackedUpVolumes.plan(data.name(), view);
     if (plan.isEmpty()) {
       return row.setNote(data.omission().orElse("backups are off")).build();
@@ -33,6 +44,23 @@ final class DataProtections {
             .flatMap(state -> VolumeBackup.problem(isOwner ? state : VolumeBackup.forViewers(state), now)))
         .or(() -> targetOnHome(data, plan.get()));
     return row.setPlan(plan.get()).setNote(problem.orElseGet(() -> cost(data, plan.get()))).build();
+  }
+
+  /** @param stack empty for all services */
+  static List<DataProtection> ofImages(String stack, boolean isAdmin, StoreView view) {
+    List<ImageBackup> backups = ImageBackupRecord.read(view.get(Table.RESOURCE, ImageBackupRecord.ID));
+    return (stack.isEmpty() ? view.all(Table.SERVICE) : StoredStacks.services(view, stack)).stream()
+        .flatMap(service -> NeededImage.of(service.getSpec(), true).stream())
+        .flatMap(image -> backups.stream().filter(backup -> backup.getImage().getReference().equals(image.reference()))
+            .map(backup -> ofImage(backup, Stack.of(image.spec().getAnnotations()), isAdmin)))
+        .distinct().sorted(Comparator.comparing(DataProtection::getStack).thenComparing(DataProtection::getName)).toList();
+  }
+
+  private static DataProtection ofImage(ImageBackup backup, String stack, boolean isAdmin) {
+    DataProtection.Builder row = DataProtection.newBuilder().setIsImage(true).setName(backup.getImage().getName())
+        .setStack(stack).setBackupTarget(backup.getTarget()).setIsPending(!backup.hasSavedAt() && backup.getError().isEmpty())
+        .setNote(ImageBackupRecord.problem(backup).map(text -> isAdmin ? text : "it has a problem").orElse(""));
+    return (backup.hasSavedAt() ? row.setBackupTime(backup.getSavedAt()) : row).build();
   }
 
   private static Optional<String> targetOnHome(StackData data, VolumeBackupPlan plan) {

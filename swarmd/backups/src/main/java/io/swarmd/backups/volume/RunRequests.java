@@ -1,6 +1,7 @@
 package io.swarmd.backups.volume;
 
 import com.google.protobuf.Timestamp;
+import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.VolumeBackupPlan;
@@ -13,6 +14,7 @@ import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.id.ObjectId;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
@@ -45,6 +47,18 @@ final class RunRequests {
       throw Refusal.failedPrecondition("cannot back up volume " + volume + ": " + why);
     });
     return begin(all, volume, run.toBuilder().setPlan(plan).build());
+  }
+
+  static VolumeRun test(Transaction all, VolumeBackupRequest request, VolumeRun run) {
+    String volume = request.getVolume();
+    VolumeBackupPlan plan = VolumeBackupPlan.newBuilder().setTarget(target(request, false, all).getName()).build();
+    Optional<Node> home = BackedUpVolumes.home(volume, all).filter(node -> !NodeFitness.down(node));
+    Optional<String> obstacle = home.isEmpty() ? Optional.of("no node that is up has it")
+        : BackedUpVolumes.withoutRestic(home.get()).or(() -> BackedUpVolumes.beforeSeventh(home.get()));
+    if (obstacle.isPresent()) {
+      throw Refusal.failedPrecondition("cannot test the backup of " + VolumeNames.describe(volume) + ": " + obstacle.get());
+    }
+    return begin(all, volume, run.toBuilder().setPlan(plan).setIsTest(true).build());
   }
 
   static String source(VolumeBackupRequest request) {
@@ -86,8 +100,11 @@ final class RunRequests {
     return put(all, state.setRun(run)).getRun();
   }
 
-  /** A restore replaces a queued backup, and a run on another node that is lost. */
+  /** A restore replaces a queued backup, and a run on another node that is lost. A test gives way to both. */
   private static boolean preempts(VolumeRun next, VolumeRun current) {
+    if (current.getIsTest()) {
+      return !next.getIsTest();
+    }
     return VolumeBackup.isRestore(next) && (current.getStep() == VolumeRun.Step.WAIT
         || (current.hasUnreachableSince() && !current.getNodeId().equals(next.getNodeId())));
   }

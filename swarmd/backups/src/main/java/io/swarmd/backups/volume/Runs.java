@@ -3,6 +3,7 @@ package io.swarmd.backups.volume;
 import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
 import io.swarmd.api.v1.ReplacedData;
+import io.swarmd.api.v1.RestoreTestResult;
 import io.swarmd.api.v1.VolumeBackupPlan;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeClaim;
@@ -11,6 +12,7 @@ import io.swarmd.api.v1.VolumeRun.Step;
 import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.api.v1.VolumeStepAnswer;
 import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.backup.RestoreTests;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
@@ -53,7 +55,7 @@ final class Runs {
     }
     state.setPlan(plan.get()).setTimes(times.updatedRuns())
         .setObstacle(BackedUpVolumes.obstacle(state.getVolume(), plan.get(), view).orElse(""));
-    if (times.due().isPresent() && (!state.hasRun() || VolumeBackup.isRestore(state.getRun()))) {
+    if (times.due().isPresent() && (!state.hasRun() || VolumeBackup.isRestore(state.getRun()) || state.getRun().getIsTest())) {
       state.setRetryAt(WireTime.timestamp(now));
     } else if (now.isAfter(planned(state).plus(BackupLabels.MAX_START_DELAY))) {
       state.clearRetryAt();
@@ -96,9 +98,9 @@ final class Runs {
       return Optional.of(BackedUpVolumes.noTarget(volume, target, view));
     }
     if (VolumeBackup.isRestore(run)) {
-      return Optional.empty();
+      return JointRestores.reasonToGiveUp(run, view);
     }
-    if (BackedUpVolumes.target(volume, target, view).orElseThrow().getReadOnly()) {
+    if (!run.getIsTest() && BackedUpVolumes.target(volume, target, view).orElseThrow().getReadOnly()) {
       return Optional.of("target " + target + " is read-only");
     }
     if (run.getStep() != Step.TIDY && !claim(volume, view).getNodeId().equals(run.getNodeId())) {
@@ -123,6 +125,9 @@ final class Runs {
     Node node = view.get(Table.NODE, run.getNodeId()).orElseThrow();
     if (run.getStep() == Step.TIDY) {
       finish(state, Reviews.record(state, answer, now), now);
+      testIfDue(state, now);
+    } else if (run.getIsTest()) {
+      tested(state, answer, now);
     } else if (!answer.getError().isEmpty()) {
       finish(state, answer.getError(), now);
     } else if (run.getStep() == Step.SWAP) {
@@ -132,12 +137,40 @@ final class Runs {
       saved(state, node, now);
     } else if (!run.getCancelReason().isEmpty()) {
       finish(state, run.getCancelReason(), now);
+    } else if (run.getStep() == Step.FETCH && run.getTogetherCount() > 0) {
+      state.getRunBuilder().setFetched(true);
     } else if (run.getStep() == Step.FETCH) {
       enterStep(state, Step.STOP, now);
     } else {
       checked(state, node, view, now);
     }
     return List.of();
+  }
+
+  /** A test follows a scheduled backup, as its time was chosen for such work. */
+  private static void testIfDue(VolumeBackupState.Builder state, Instant now) {
+    VolumeRun backup = state.getLastBackup();
+    if (backup.getId().equals(planned(state).toString()) && RestoreTests.isDue(state, now)) {
+      state.getRunBuilder().setId("test-" + backup.getId()).setIsTest(true).setBegan(WireTime.timestamp(now))
+          .setStepBegan(WireTime.timestamp(now)).getPlanBuilder().setTarget(backup.getPlan().getTarget());
+    }
+  }
+
+  /** Only a test that restores the files ends the failure of an earlier one. */
+  private static void tested(VolumeBackupState.Builder state, VolumeStepAnswer answer, Instant now) {
+    String cancelReason = state.getRun().getCancelReason();
+    RestoreTestResult.Builder result = answer.getTest().toBuilder().setTestedAt(WireTime.timestamp(now));
+    if (!answer.getError().isEmpty()) {
+      result.setOutcome(RestoreTestResult.Outcome.FAILED).setReason(answer.getError());
+    }
+    if (!cancelReason.isEmpty()) {
+      finish(state, cancelReason, now);
+    } else if (result.getOutcome() == RestoreTestResult.Outcome.SKIPPED && RestoreTests.hasFailed(state)) {
+      finish(state, result.getReason(), now);
+    } else {
+      state.setTested(result.setReason(shortened(result.getReason())).setLog(shortened(result.getLog())));
+      finish(state, "", now);
+    }
   }
 
   private static void checked(VolumeBackupState.Builder state, Node node, StoreView view, Instant now) {
@@ -174,6 +207,10 @@ final class Runs {
   static void finish(VolumeBackupState.Builder state, String error, Instant now) {
     VolumeRun run = state.getRunBuilder().setError(shortened(error)).setEnded(WireTime.timestamp(now)).build();
     state.clearRun();
+    if (run.getIsTest()) {
+      state.setLastTest(run);
+      return;
+    }
     if (!VolumeBackup.isRestore(run)) {
       state.setLastBackup(run);
       if (run.getId().equals(planned(state).toString()) && isWorthRetrying(run)) {

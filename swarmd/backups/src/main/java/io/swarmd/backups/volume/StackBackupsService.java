@@ -1,7 +1,7 @@
 package io.swarmd.backups.volume;
 
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import io.swarmd.api.Annotations;
 import io.swarmd.api.Resource;
 import io.swarmd.api.v1.BackUpStackRequest;
 import io.swarmd.api.v1.BackUpStackResponse;
@@ -9,18 +9,24 @@ import io.swarmd.api.v1.BackupPolicy;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.ListStackDataRequest;
 import io.swarmd.api.v1.ListStackDataResponse;
+import io.swarmd.api.v1.LostNodesRequest;
+import io.swarmd.api.v1.ReplaceLostNodesResponse;
+import io.swarmd.api.v1.RestoreLostDataResponse;
+import io.swarmd.api.v1.RestoreStackRequest;
+import io.swarmd.api.v1.RestoreStackResponse;
 import io.swarmd.api.v1.SetBackupPolicyRequest;
 import io.swarmd.api.v1.StackBackupsGrpc;
 import io.swarmd.api.v1.VolumeBackupPlan;
-import io.swarmd.api.v1.VolumeBackupRequest;
 import io.swarmd.api.v1.VolumeRun;
+import io.swarmd.backups.volume.BackupChoice.Repository;
+import io.swarmd.backups.volume.LostData.Listing;
 import io.swarmd.controlapi.call.Calls;
+import io.swarmd.controlapi.call.DryRun;
 import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.backup.BackupPolicies;
-import io.swarmd.model.service.Stack;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.proto.CallingUser;
@@ -32,39 +38,41 @@ import io.swarmd.store.Transaction;
 import io.swarmd.store.access.StoredPolicy;
 import io.swarmd.store.stack.StoredStacks;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
-/** Turns the backups of stacks on and off, lists their data, and starts backups. On the leader. Members have their stacks. */
+/** The calls for the backups, tests and restores of whole stacks, on the leader. Members have their stacks. */
 public final class StackBackupsService extends StackBackupsGrpc.StackBackupsImplBase {
 
   private final Environment environment;
   private final Calls calls;
   private final Store store;
+  private final Executor workers;
+  private final SnapshotLister lister;
   private final StoredPolicy access = new StoredPolicy();
 
-  public StackBackupsService(ManagerContext manager) {
+  public StackBackupsService(ManagerContext manager, SnapshotLister lister) {
+    this.workers = manager.workers();
+    this.lister = lister;
     this.environment = manager.environment();
     this.calls = manager.newCalls();
     this.store = manager.store();
   }
 
-  private Rights rights() {
-    return access.rightsOf(CallingUser.current(), store.view());
+  private DataRights rights() {
+    return DataRights.ofCaller(access, store.view());
   }
 
-  /** Checks before any lookup, so that errors do not reveal other teams' stacks. */
   private Rights requireOwner(String stack) {
-    Rights rights = rights();
-    if (!rights.admin() && (stack.isEmpty() || !rights.owns(owner(stack)))) {
-      throw Refusal.denied(CallingUser.current().orElseThrow(), stack.isEmpty()
-          ? "change the backups of the whole swarm: name a stack"
-          : "use the backups of stack " + VisibleText.value(stack) + ": it does not belong to any of their teams");
-    }
-    return rights;
-  }
-
-  private static Annotations owner(String stack) {
-    return Annotations.newBuilder().putLabels(Stack.LABEL, stack).build();
+    DataRights caller = rights();
+    caller.requireStack(stack);
+    return caller.rights();
   }
 
   private static void requireStack(String stack, StoreView view) {
@@ -122,7 +130,7 @@ public final class StackBackupsService extends StackBackupsGrpc.StackBackupsImpl
   @Override
   public void listStackData(ListStackDataRequest request, StreamObserver<ListStackDataResponse> observer) {
     calls.read(observer, () -> {
-      Rights rights = rights();
+      Rights rights = rights().rights();
       return visible -> {
         if (!request.getStack().isEmpty()) {
           requireStack(request.getStack(), visible);
@@ -136,36 +144,101 @@ public final class StackBackupsService extends StackBackupsGrpc.StackBackupsImpl
     return ListStackDataResponse.newBuilder().addAllData(StackData.ofStack(stack, view).stream()
         .filter(data -> rights.seesAll() || rights.owns(VolumeNames.owner(data.name())))
         .sorted(Comparator.comparing(StackData::stack))
-        .map(data -> DataProtections.of(data, rights.owns(VolumeNames.owner(data.name())), environment.now())).toList()).build();
+        .map(data -> DataProtections.of(data, rights.owns(VolumeNames.owner(data.name())), environment.now())).toList())
+        .addAllData(rights.seesAll() ? DataProtections.ofImages(stack, rights.admin(), view) : List.of()).build();
   }
 
   @Override
   public void backUpStack(BackUpStackRequest request, StreamObserver<BackUpStackResponse> observer) {
+    start(request, observer, StackRuns::backUp);
+  }
+
+  @Override
+  public void testStackBackups(BackUpStackRequest request, StreamObserver<BackUpStackResponse> observer) {
+    start(request, observer, StackRuns::test);
+  }
+
+  private void start(BackUpStackRequest request, StreamObserver<BackUpStackResponse> observer,
+      Function<StackRuns, BackUpStackResponse> runs) {
     calls.write(observer, () -> {
       if (request.getStack().isEmpty()) {
         throw Refusal.invalidArgument("stack: the name is missing");
       }
       requireOwner(request.getStack());
-      VolumeRun run = RunRequests.newRun(environment).build();
-      return tx -> backUp(Calls.unfiltered(tx), request, run);
+      VolumeRun run = newRun();
+      return tx -> {
+        requireStack(request.getStack(), Calls.unfiltered(tx));
+        return runs.apply(new StackRuns(Calls.unfiltered(tx), request, run));
+      };
     });
   }
 
-  private static BackUpStackResponse backUp(Transaction all, BackUpStackRequest request, VolumeRun run) {
-    requireStack(request.getStack(), all);
-    BackUpStackResponse.Builder response = BackUpStackResponse.newBuilder();
-    for (StackData data : StackData.ofStack(request.getStack(), all)) {
-      Optional<String> omission = data.omission().filter(_ -> BackedUpVolumes.labeledPlan(data.name(), all).isEmpty());
-      if (omission.isEmpty()) {
-        VolumeBackupRequest one = VolumeBackupRequest.newBuilder().setVolume(data.name()).setTarget(request.getTarget()).build();
-        response.putRuns(data.name(), RunRequests.backUp(all, one, data.mode(), run));
-      } else if (!data.isExcluded()) {
-        response.addWarnings(VolumeNames.describe(data.name()) + " is not backed up: " + omission.get());
+  private VolumeRun newRun() {
+    return RunRequests.newRun(environment).build();
+  }
+
+  @Override
+  public void restoreStack(RestoreStackRequest request, StreamObserver<RestoreStackResponse> observer) {
+    calls.writeAsync(observer, () -> {
+      StackRestore restore = new StackRestore(request, rights());
+      restore.validate();
+      VolumeRun run = newRun();
+      return _ -> CompletableFuture.supplyAsync(() -> repositories(restore), workers)
+          .thenApply(repositories -> tx -> restore.begin(repositories, run, tx));
+    });
+  }
+
+  @Override
+  public void planStackRestore(RestoreStackRequest request, StreamObserver<RestoreStackResponse> observer) {
+    calls.read(observer, () -> {
+      StackRestore restore = new StackRestore(request, rights());
+      restore.validate();
+      return _ -> {
+        Map<String, Repository> repositories = repositories(restore);
+        return trial(restore.rights(), store.view()).write(tx -> restore.begin(repositories, newRun(), tx));
+      };
+    });
+  }
+
+  private DryRun trial(DataRights caller, StoreView view) {
+    return new DryRun(environment, view, caller.user().orElse(CallingUser.UNKNOWN), caller.rights());
+  }
+
+  /** Blocks. */
+  private Map<String, Repository> repositories(StackRestore restore) {
+    return restore.targets(store.view()).stream().collect(Collectors.toMap(BackupTarget::getName, this::repository));
+  }
+
+  private Repository repository(BackupTarget target) {
+    return new Repository(target.getName(), lister.snapshots(target));
+  }
+
+  @Override
+  public void replaceLostNodes(LostNodesRequest request, StreamObserver<ReplaceLostNodesResponse> observer) {
+    calls.write(observer, () -> tx -> LostNodes.replace(request, Calls.unfiltered(tx)));
+  }
+
+  @Override
+  public void restoreLostData(LostNodesRequest request, StreamObserver<RestoreLostDataResponse> observer) {
+    calls.writeAsync(observer, () -> {
+      DataRights caller = rights();
+      VolumeRun run = newRun();
+      return _ -> CompletableFuture.supplyAsync(() -> listings(request), workers).thenApply(listings -> tx ->
+          new LostData(request, Calls.unfiltered(tx)).begin(listings, run, tx, trial(caller, store.view())));
+    });
+  }
+
+  /** Blocks. One target that fails must not keep the data of the others from being restored. */
+  private Map<String, Listing> listings(LostNodesRequest request) {
+    Map<String, Listing> listings = new HashMap<>();
+    for (BackupTarget target : new LostData(request, store.view()).targets()) {
+      try {
+        listings.put(target.getName(), new Listing(repository(target), ""));
+      } catch (StatusRuntimeException failed) {
+        listings.put(target.getName(),
+            new Listing(new Repository(target.getName(), List.of()), String.valueOf(failed.getStatus().getDescription())));
       }
     }
-    if (response.getRunsCount() == 0) {
-      throw Refusal.failedPrecondition("stack " + request.getStack() + " has no data to back up: see \"swarmctl backup ls\"");
-    }
-    return response.build();
+    return listings;
   }
 }

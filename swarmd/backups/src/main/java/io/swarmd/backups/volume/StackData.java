@@ -72,6 +72,11 @@ record StackData(String name, List<Use> uses, StoreView view) {
     return isListedIn(BackupLabels.EXCLUDED_MOUNTS);
   }
 
+  /** False if a label excludes it, and no backup labels include it. */
+  boolean isMeantForBackups() {
+    return !isExcluded() || BackedUpVolumes.labeledPlan(name, view).isPresent();
+  }
+
   private boolean isListedIn(String label) {
     return uses.stream().anyMatch(use -> VolumeNames.isListed(use.mount(), use.service(), label));
   }

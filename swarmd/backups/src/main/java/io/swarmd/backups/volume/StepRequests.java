@@ -1,6 +1,11 @@
 package io.swarmd.backups.volume;
 
 import io.swarmd.api.Node;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.DeployStep;
+import io.swarmd.api.v1.GoodBaseline;
+import io.swarmd.api.v1.RestoreTestCall;
+import io.swarmd.api.v1.RestoreTestCall.Independence;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.api.v1.VolumeRun;
@@ -8,8 +13,15 @@ import io.swarmd.api.v1.VolumeRun.Step;
 import io.swarmd.api.v1.VolumeStepCall;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.rollout.DeployLabels;
+import io.swarmd.model.service.Stack;
+import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.rules.Requests;
+import io.swarmd.store.rules.ServiceTraits;
+import io.swarmd.store.stack.StoredStacks;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -28,7 +40,7 @@ final class StepRequests {
     StackData data = StackData.of(volume, view);
     call.setStack(data.stack()).putAllVolumeOptions(data.bindOptions());
     BackedUpVolumes.target(volume, run, view)
-        .filter(target -> VolumeBackup.isRestore(run) || !target.getReadOnly()).ifPresent(call::setTarget);
+        .filter(target -> VolumeBackup.isRestore(run) || run.getIsTest() || !target.getReadOnly()).ifPresent(call::setTarget);
     VolumeTasks.of(volume, node.getId(), view).forDump().ifPresent(task -> call.setTaskId(task.getId()));
     if (run.getStep() == Step.SAVE && run.hasStopDeadline()) {
       Instant deadline = WireTime.instant(run.getStopDeadline());
@@ -36,10 +48,33 @@ final class StepRequests {
     } else if (run.getStep() == Step.SAVE && BackupLabels.pausesTasks(run.getPlan()) && !data.stack().isEmpty()) {
       StackData.ofStack(data.stack(), view).stream().filter(other -> !other.name().equals(volume))
           .forEach(other -> sameMoment(other, run).ifPresent(call::addTogether));
+    } else if (run.getIsTest()) {
+      call.clearTaskId();
+      VolumeTasks.of(volume, node.getId(), view).forTest().ifPresent(task -> call.setTaskId(task.getId())
+          .setTest(test(new ServiceTraits(view.get(Table.SERVICE, task.getServiceId()).orElseThrow(), view))));
     } else if (run.getStep() == Step.TIDY) {
       Reviews.request(call, state, view, now);
     }
     return call.build();
+  }
+
+  /** Has the requests of the readiness gate. */
+  private static RestoreTestCall test(ServiceTraits service) {
+    ServiceSpec spec = service.spec();
+    String stack = Stack.of(spec.getAnnotations());
+    DeployStep.Baseline baseline = StoredStacks.history(service.view(), stack).stream()
+        .flatMap(history -> history.getBaselinesList().stream())
+        .filter(good -> good.getService().equals(spec.getAnnotations().getName())).map(GoodBaseline::getBaseline).findFirst()
+        .orElse(DeployStep.Baseline.getDefaultInstance());
+    RestoreTestCall.Builder test = RestoreTestCall.newBuilder().addAllPorts(baseline.getPortsList())
+        .addAllRequests(Requests.of(baseline.getResponsesList(), service))
+        .setStartTimeout(WireTime.span(DeployLabels.timeout(spec)));
+    if (VolumeWriter.isDatabase(spec)) {
+      return test.setIndependence(Independence.INDEPENDENT).build();
+    }
+    boolean hasDatabase =
+        StoredStacks.services(service.view(), stack).stream().anyMatch(other -> VolumeWriter.isDatabase(other.getSpec()));
+    return test.setIndependence(hasDatabase ? Independence.DEPENDENT : Independence.UNKNOWN).build();
   }
 
   /** Runs that a schedule or a command starts together have the same id. */

@@ -6,12 +6,16 @@ import io.swarmd.api.Node;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.FolderAnswer;
 import io.swarmd.api.v1.FolderCall;
+import io.swarmd.api.v1.ImageBackup;
 import io.swarmd.api.v1.OpenConnection;
 import io.swarmd.api.v1.TargetFoldersGrpc;
 import io.swarmd.api.v1.UseFolderRequest;
+import io.swarmd.api.v1.VolumeBackupState;
+import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.backups.target.Targets;
 import io.swarmd.dispatcher.connection.NodeRpc;
 import io.swarmd.identity.Caller;
+import io.swarmd.model.backup.ImageBackupRecord;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
@@ -24,6 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 
 /** Calls the node that has a target's directory, for this manager and for nodes that back up or restore. On every manager. */
 public final class TargetDirectoriesService extends TargetFoldersGrpc.TargetFoldersImplBase {
@@ -66,9 +71,10 @@ public final class TargetDirectoriesService extends TargetFoldersGrpc.TargetFold
 
   /** Empty unless the caller may use the target now. */
   static Optional<BackupTarget> targetFor(UseFolderRequest request, String caller, StoreView view) {
-    return BackedUpVolumes.state(request.getVolume(), view)
-        .filter(state -> state.hasRun() && state.getRun().getNodeId().equals(caller)
-            && state.getRun().getPlan().getTarget().equals(request.getTarget()))
+    Stream<VolumeRun> runs = ImageBackupRecord.isHost(request.getVolume())
+        ? ImageBackupRecord.read(view.get(Table.RESOURCE, ImageBackupRecord.ID)).stream().map(ImageBackup::getRun)
+        : BackedUpVolumes.state(request.getVolume(), view).stream().map(VolumeBackupState::getRun);
+    return runs.filter(run -> run.getNodeId().equals(caller) && run.getPlan().getTarget().equals(request.getTarget())).findFirst()
         .flatMap(_ -> Targets.named(request.getTarget(), view)).filter(target -> !target.getNodeId().isEmpty())
         .filter(target -> !target.getReadOnly() || onlyReads(request.getCall()));
   }

@@ -37,6 +37,7 @@ import io.swarmd.store.home.Homes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -168,8 +169,8 @@ public final class VolumeBackups extends Reconciler<String> {
     Runs.plan(state, view, now).ifPresent(next -> enqueueAt(volume, next));
     boolean isProtected = state.hasSaved() && Homes.named(volume, view).isPresent();
     if (!state.hasPlan() && !state.hasRun() && state.getReplacedCount() == 0 && !isProtected) {
-      Instant forgotten = Instant.ofEpochSecond(Math.max(state.getLastBackup().getEnded().getSeconds(),
-          state.getLastRestore().getEnded().getSeconds())).plus(HOUR);
+      Instant forgotten = Stream.of(state.getLastBackup(), state.getLastRestore(), state.getLastTest())
+          .map(run -> WireTime.instant(run.getEnded())).max(Comparator.naturalOrder()).orElseThrow().plus(HOUR);
       if (!now.isBefore(forgotten)) {
         stored.ifPresent(old -> write(volume, new Unit(volume, Records.deleting(view, Table.RESOURCE, old.getId()))));
         return;
@@ -196,16 +197,19 @@ public final class VolumeBackups extends Reconciler<String> {
     Runs.deadline(run).filter(now::isBefore).ifPresent(deadline -> enqueueAt(volume, deadline));
     if (node.isEmpty()) {
       Runs.abandon(state, run.getStep() == Step.WAIT ? "no node of the swarm has it" : "its node was removed", now);
-    } else if (isCancelled && (run.getStep() == Step.WAIT || run.getStep() == Step.STOP)) {
+    } else if (isCancelled && (run.getStep() == Step.WAIT || run.getStep() == Step.STOP || run.getFetched())) {
       Runs.finish(state, run.getCancelReason(), now);
     } else if (run.getStep() == Step.WAIT) {
       waitForTurn(state, node.get(), view, now);
     } else {
       Optional<String> reason = isCancelled ? Optional.empty() : Runs.reasonToCancel(volume, run, view, now);
-      if (reason.isEmpty()) {
+      if (reason.isPresent()) {
+        state.getRunBuilder().setCancelReason(reason.get());
+      } else if (run.getFetched()) {
+        awaitOtherDownloads(state, view, now);
+      } else {
         return run.getStep() == Step.STOP ? stop(state, node.get(), view, now) : requestStep(state, node.get(), view, now);
       }
-      state.getRunBuilder().setCancelReason(reason.get());
     }
     return List.of();
   }
@@ -227,7 +231,8 @@ public final class VolumeBackups extends Reconciler<String> {
       return;
     }
     VolumeBackupPlan plan = state.getRun().getPlan();
-    boolean busy = BackupLabels.stopsTasks(plan) && VolumeTasks.of(state.getVolume(), home.getId(), view).areBusy();
+    boolean busy = !state.getRun().getIsTest() && BackupLabels.stopsTasks(plan)
+        && VolumeTasks.of(state.getVolume(), home.getId(), view).areBusy();
     if (!busy && volumeByTarget.putIfAbsent(plan.getTarget(), state.getVolume()) == null) {
       state.getRunBuilder().setNodeId(home.getId());
       Runs.enterStep(state, Step.CHECK, now);
@@ -238,15 +243,24 @@ public final class VolumeBackups extends Reconciler<String> {
     }
   }
 
+  private void awaitOtherDownloads(VolumeBackupState.Builder state, StoreView view, Instant now) {
+    if (JointRestores.areFetched(state.getRun(), view)) {
+      state.getRunBuilder().clearFetched();
+      Runs.enterStep(state, Step.STOP, now);
+    } else {
+      enqueueAt(state.getVolume(), now.plus(POLL_INTERVAL));
+    }
+  }
+
   /** The node has no work in this step, so the leader may end the run. */
   private List<Unit.Write> stop(VolumeBackupState.Builder state, Node node, StoreView view, Instant now) {
     VolumeTasks users = VolumeTasks.of(state.getVolume(), node.getId(), view).stoppedBy(state.getRun(), node);
     if (NodeFitness.down(node)) {
       setUnreachable(state, true, now);
       Runs.finish(state, "node " + NodeName.of(node) + " is down", now);
-    } else if (users.tasks().isEmpty()) {
+    } else if (users.tasks().isEmpty() && JointRestores.areStopped(state.getRun(), view)) {
       Runs.tasksStopped(state, view, now);
-    } else if (now.isAfter(WireTime.instant(state.getRun().getStepBegan()).plus(STOP_TIMEOUT))) {
+    } else if (!users.tasks().isEmpty() && now.isAfter(WireTime.instant(state.getRun().getStepBegan()).plus(STOP_TIMEOUT))) {
       Runs.finish(state, "task " + TaskName.of(users.tasks().getFirst()) + " did not stop", now);
     } else {
       enqueueAt(state.getVolume(), now.plus(POLL_INTERVAL));

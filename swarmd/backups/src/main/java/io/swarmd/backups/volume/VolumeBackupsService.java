@@ -1,6 +1,5 @@
 package io.swarmd.backups.volume;
 
-import static io.swarmd.backups.volume.RunRequests.begin;
 import static io.swarmd.backups.volume.RunRequests.put;
 import static io.swarmd.backups.volume.RunRequests.source;
 import static io.swarmd.backups.volume.RunRequests.state;
@@ -10,19 +9,14 @@ import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.swarmd.api.Node;
-import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.ChangePlan;
 import io.swarmd.api.v1.DumpPart;
 import io.swarmd.api.v1.ListVolumeBackupsResponse;
-import io.swarmd.api.v1.ReplacedData;
 import io.swarmd.api.v1.User;
-import io.swarmd.api.v1.VolumeBackupPlan;
 import io.swarmd.api.v1.VolumeBackupRequest;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeBackupsGrpc;
-import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.backups.target.BackupTargetsService;
 import io.swarmd.controlapi.call.Calls;
@@ -32,24 +26,15 @@ import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.backup.BackupLabels;
-import io.swarmd.model.backup.SnapshotHistory;
 import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.backup.VolumeBackup;
-import io.swarmd.model.feature.Need;
-import io.swarmd.model.release.Release;
-import io.swarmd.model.sticky.HostPaths;
 import io.swarmd.model.sticky.VolumeNames;
-import io.swarmd.model.text.VisibleText;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.restic.Restic;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.access.StoredPolicy;
-import io.swarmd.store.release.UpgradeGate;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -59,9 +44,6 @@ import java.util.function.Function;
 
 /** Begins backups and restores of volumes, and reads their targets, on the leader. Members do so for their stacks. */
 public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsImplBase {
-
-  private static final DateTimeFormatter STAMP = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS").withZone(ZoneOffset.UTC);
-  private static final int MAX_NAME_LENGTH = 220;
 
   private final Environment environment;
   private final Calls calls;
@@ -82,43 +64,12 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
     this.directories = directories;
   }
 
-  /** Checks before any lookup, so that errors do not reveal other teams' volumes. */
+  private DataRights rights() {
+    return DataRights.ofCaller(policy, store.view());
+  }
+
   private void checkOwn(VolumeBackupRequest request) {
-    checkOwn("volume", request.getVolume());
-    checkOwn("source_volume", source(request));
-  }
-
-  /** For the calls that read or write files on a node. Members have only the paths that they could mount. */
-  private void checkFilesAreOwn(VolumeBackupRequest request) {
-    checkOwn(request);
-    String volume = request.getVolume();
-    if (!VolumeNames.isDirectory(volume)) {
-      return;
-    }
-    String path = VolumeNames.source(volume);
-    if (HostPaths.isSystem(path) || path.matches(".*/\\.\\.?(/.*)?")) {
-      throw Refusal.invalidArgument("volume: " + VisibleText.value(path) + " is not a directory with an application's data");
-    }
-    Optional<User> user = CallingUser.current();
-    if (!policy.rightsOf(user, store.view()).mayMount(volume)) {
-      throw Refusal.denied(user.orElseThrow(), "use the directory " + VisibleText.value(path) + ": it is not in allow.mounts");
-    }
-  }
-
-  private void checkOwn(String field, String volume) {
-    if (!VolumeNames.isValid(volume) || (!VolumeNames.isDirectory(volume) && volume.length() > MAX_NAME_LENGTH)) {
-      throw Refusal.invalidArgument(field + ": '" + VisibleText.value(volume) + "' is not the name of a local volume"
-          + (volume.contains("/") ? ": write a directory as STACK:PATH, as \"swarmctl backup ls\" does" : ""));
-    }
-    Optional<User> user = CallingUser.current();
-    if (!policy.rightsOf(user, store.view()).owns(VolumeNames.owner(volume))) {
-      throw Refusal.denied(user.orElseThrow(), "use the backups of volume " + volume
-          + ": it does not belong to any of their teams' stacks");
-    }
-  }
-
-  private boolean isAdmin() {
-    return policy.rightsOf(CallingUser.current(), store.view()).admin();
+    rights().requireOwn(request);
   }
 
   @Override
@@ -127,7 +78,7 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
   }
 
   private Function<Transaction, VolumeRun> backUp(VolumeBackupRequest request) {
-    checkFilesAreOwn(request);
+    rights().requireFiles(request);
     VolumeRun run = newRun().build();
     // Earlier releases stopped the tasks of a volume without labels.
     String mode = VolumeNames.isDirectory(request.getVolume()) ? BackupLabels.PAUSE : BackupLabels.STOP;
@@ -141,36 +92,16 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
   @Override
   public void restoreVolume(VolumeBackupRequest request, StreamObserver<VolumeRun> observer) {
     calls.writeAsync(observer, () -> {
-      checkFilesAreOwn(request);
-      VolumeRun.Builder run = newRestore(request);
-      boolean isAdmin = isAdmin();
+      rights().requireFiles(request);
+      VolumeRun run = newRun().build();
+      boolean isAdmin = rights().isAdmin();
       return visible -> {
         BackupTarget target = target(request, isAdmin, store.view());
         RestoreNode.of(request, store.view(), visible);
         return CompletableFuture.supplyAsync(() -> list(request, target), workers)
-            .thenApply(list -> tx -> restore(request, run, list, tx));
+            .thenApply(list -> tx -> RestoreRequests.restore(request, run, list, tx));
       };
     });
-  }
-
-  private VolumeRun.Builder newRestore(VolumeBackupRequest request) {
-    String volume = request.getVolume();
-    return newRun().setStep(VolumeRun.Step.FETCH).setSourceVolume(source(request).equals(volume) ? "" : source(request))
-        .setSpare(VolumeBackup.spareName(volume, STAMP.format(environment.now())));
-  }
-
-  private static VolumeRun restore(VolumeBackupRequest request, VolumeRun.Builder run, ListVolumeBackupsResponse list,
-      Transaction tx) {
-    String volume = request.getVolume();
-    Transaction all = Calls.unfiltered(tx);
-    BackupSnapshot snapshot = snapshot(request, list, false);
-    long generation = list.getSnapshotsList().stream().mapToLong(SnapshotTags::generation).max().orElse(0);
-    // An untagged backup is taken for one of the volume that has its name now.
-    String identity = SnapshotTags.identity(snapshot).isEmpty() ? Runs.claim(volume, all).getIdentity()
-        : SnapshotTags.identity(snapshot);
-    stamp(run, run.getSourceVolume().isEmpty() ? identity : "", generation, state(all, volume), all);
-    return begin(all, volume, run.setNodeId(RestoreNode.of(request, all, tx).getId()).setSnapshot(snapshot.getId())
-        .setPlan(VolumeBackupPlan.newBuilder().setTarget(list.getTarget())).build());
   }
 
   @Override
@@ -195,75 +126,21 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
     if (list.getSnapshotsList().stream().anyMatch(one -> one.getId().equals(request.getSnapshot()) && SnapshotTags.isDump(one))) {
       throw Refusal.failedPrecondition("this backup is a dump: pipe \"swarmctl volume restore\" into the database client");
     }
-    VolumeRun run = copy.write(tx -> restore(request, newRestore(request), list, tx));
-    return plan.restore(run, snapshot(request, list, false), list.getSwarmId());
-  }
-
-  /**
-   * Sets a generation above all known ones, including that of a restore whose outcome is unknown.
-   *
-   * @param identity empty for a new one
-   */
-  private static void stamp(VolumeRun.Builder run, String identity, long generation, VolumeBackupState.Builder state,
-      StoreView all) {
-    long highest = Collections.max(List.of(generation, Runs.claim(state.getVolume(), all).getGeneration(),
-        state.getRun().getStamp().getGeneration(), state.getLastRestore().getStamp().getGeneration()));
-    run.getStampBuilder().setIdentity(identity.isEmpty() ? run.getId() : identity).setGeneration(highest + 1);
-  }
-
-  private ListVolumeBackupsResponse list(VolumeBackupRequest request, BackupTarget target) {
-    String source = source(request);
-    return new SnapshotHistory(source, BackedUpVolumes.swarmId(store.view()), lister.snapshots(target))
-        .list(Reviews.of(BackedUpVolumes.state(source, store.view()).orElse(VolumeBackupState.getDefaultInstance()),
-            target.getName())).setTarget(target.getName()).build();
-  }
-
-  /** The repository may also hold the backups of other volumes, and of the swarm. */
-  private static BackupSnapshot snapshot(VolumeBackupRequest request, ListVolumeBackupsResponse list, boolean dump) {
-    if (request.getSnapshot().isEmpty() && list.hasNoLatest()) {
-      throw Refusal.failedPrecondition(list.getNoLatest());
-    }
-    String id = request.getSnapshot().isEmpty() ? list.getLatest() : request.getSnapshot();
-    return list.getSnapshotsList().stream().filter(each -> each.getId().equals(id) && SnapshotTags.isDump(each) == dump)
-        .findFirst().orElseThrow(() -> Refusal.notFound(dump ? "dump" : "backup", VisibleText.value(id)));
+    VolumeRun run = copy.write(tx -> RestoreRequests.restore(request, newRun().build(), list, tx));
+    return plan.restore(run, RestoreRequests.snapshot(request, list, false), list.getSwarmId());
   }
 
   @Override
   public void undoVolumeRestore(VolumeBackupRequest request, StreamObserver<VolumeRun> observer) {
     calls.write(observer, () -> {
-      checkFilesAreOwn(request);
-      VolumeRun.Builder run = newRun().setStep(VolumeRun.Step.STOP);
-      return tx -> {
-        Transaction all = Calls.unfiltered(tx);
-        UpgradeGate.rejection(all, Need.UNDO_RESTORE).ifPresent(why -> {
-          throw Refusal.failedPrecondition(why);
-        });
-        VolumeBackupState.Builder state = state(all, request.getVolume());
-        VolumeClaim undo = request.getSourceVolume().isEmpty() ? state.getUndo() : earlierFiles(request, state, all);
-        if (request.getSourceVolume().isEmpty() && !VolumeBackup.canUndo(state.build())) {
-          throw Refusal.failedPrecondition("volume " + request.getVolume()
-              + " has no restore to undo: replaced files are kept for a day");
-        }
-        Node node = RestoreNode.of(request.toBuilder().setNodeId(undo.getNodeId()).build(), all, tx);
-        if (BackedUpVolumes.isOlder(node)) {
-          throw Refusal.failedPrecondition("node " + Release.nameWithVersion(node) + " cannot undo a restore: upgrade it first");
-        }
-        stamp(run, undo.getIdentity(), undo.getGeneration(), state, all);
-        return begin(all, request.getVolume(), run.setUndo(undo).setNodeId(node.getId()).setSpare(undo.getName())
-            .setSnapshot(state.getLastRestore().getSnapshot()).build());
-      };
+      rights().requireFiles(request);
+      VolumeRun run = newRun().build();
+      return tx -> RestoreRequests.undo(request, run, tx);
     });
   }
 
-  /** The user has named the files, so their stamp is not checked. They continue the volume's identity. */
-  private static VolumeClaim earlierFiles(VolumeBackupRequest request, VolumeBackupState.Builder state, StoreView all) {
-    String name = request.getSourceVolume();
-    ReplacedData files = state.getReplacedList().stream()
-        .filter(data -> data.getVolume().equals(name) && !name.equals(state.getVolume()) && !data.getDisposable()).findFirst()
-        .orElseThrow(() -> Refusal.failedPrecondition("no restore of volume " + state.getVolume() + " has left volume " + name
-            + ": see \"swarmctl volume ls --local\""));
-    return VolumeClaim.newBuilder().setName(name).setNodeId(files.getNodeId())
-        .setIdentity(Runs.claim(state.getVolume(), all).getIdentity()).build();
+  private ListVolumeBackupsResponse list(VolumeBackupRequest request, BackupTarget target) {
+    return RestoreRequests.list(source(request), target.getName(), lister.snapshots(target), store.view());
   }
 
   @Override
@@ -309,7 +186,7 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
   public void listVolumeBackups(VolumeBackupRequest request, StreamObserver<ListVolumeBackupsResponse> observer) {
     calls.read(observer, () -> {
       checkOwn(request);
-      boolean isAdmin = isAdmin();
+      boolean isAdmin = rights().isAdmin();
       return _ -> list(request, target(request, isAdmin, store.view()));
     });
   }
@@ -320,8 +197,8 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
     workers.execute(Context.current().wrap(() -> {
       try {
         checkOwn(request);
-        BackupTarget target = target(request, isAdmin(), store.view());
-        String snapshot = snapshot(request, list(request, target), true).getId();
+        BackupTarget target = target(request, rights().isAdmin(), store.view());
+        String snapshot = RestoreRequests.snapshot(request, list(request, target), true).getId();
         BackupTargetsService.withRestic(dumpPermits, () -> {
           new Restic(target, directories).read(reader, List.of("dump", "--quiet", snapshot, VolumeBackup.DUMP));
           return true;

@@ -14,6 +14,7 @@ import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.orchestrator.work.Writes;
 import io.swarmd.store.Index;
@@ -94,6 +95,15 @@ record VolumeTasks(String volume, List<Task> tasks, StoreView view) {
     return tasks.stream().filter(task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING
             && !task.hasJobIteration() && service(task).filter(service -> mayRunIn(task, service)).isPresent())
         .min(Comparator.comparing((Task task) -> mounts(task, volume, view).allMatch(Mount::getReadonly))
+            .thenComparing(task -> task.getServiceAnnotations().getName()).thenComparingLong(Task::getSlot));
+  }
+
+  /** The task whose service a restore test starts: one that writes the volume, preferably a database. */
+  Optional<Task> forTest() {
+    return tasks.stream().filter(task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING
+            && !task.hasJobIteration() && !mounts(task, volume, view).allMatch(Mount::getReadonly)
+            && service(task).filter(service -> BackedUpVolumes.belongsToOwner(service, volume, view)).isPresent())
+        .min(Comparator.comparing((Task task) -> !VolumeWriter.isDatabase(service(task).orElseThrow().getSpec()))
             .thenComparing(task -> task.getServiceAnnotations().getName()).thenComparingLong(Task::getSlot));
   }
 

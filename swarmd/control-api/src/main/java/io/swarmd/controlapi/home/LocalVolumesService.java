@@ -32,11 +32,13 @@ import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.storage.HomePlan;
+import io.swarmd.model.time.WireTime;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.StoredPolicy;
+import io.swarmd.store.backup.SafeBackup;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.home.Homes;
 import io.swarmd.store.home.MountedVolumes;
@@ -159,6 +161,8 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
           .ifPresent(problem -> volume.setProblem(problem).setState(problem).setMoving(false));
       view.get(Table.RESOURCE, VolumeBackup.id(name)).flatMap(VolumeBackup::of)
           .ifPresent(state -> volume.setBackupSummary(VolumeBackup.summary(state, environment.now())));
+      SafeBackup.of(name, store.view()).filter(_ -> volume.hasBackupSummary())
+          .ifPresent(backup -> volume.getBackupSummaryBuilder().setSafe(WireTime.timestamp(backup.time())));
       response.addVolumes(volume);
     }
     return response.build();

@@ -44,7 +44,15 @@ public interface NodeLife {
    * @param dataPathAddress this node's address for the traffic between tasks
    */
   record Founding(String listenAddress, String advertiseAddress, String availability, boolean autolock,
-      boolean forceNewCluster, List<String> addressPools, int subnetSize, int dataPathPort, String dataPathAddress) {
+      boolean forceNewCluster, List<String> addressPools, int subnetSize, int dataPathPort, String dataPathAddress,
+      Optional<Restore> restore) {
+
+    /** A cluster without a backup. */
+    public Founding(String listenAddress, String advertiseAddress, String availability, boolean autolock,
+        boolean forceNewCluster, List<String> addressPools, int subnetSize, int dataPathPort, String dataPathAddress) {
+      this(listenAddress, advertiseAddress, availability, autolock, forceNewCluster, addressPools, subnetSize, dataPathPort,
+          dataPathAddress, Optional.empty());
+    }
 
     /** @deprecated use the constructor with all components */
     @Deprecated
@@ -54,6 +62,14 @@ public interface NodeLife {
           dataPathPort, "");
     }
   }
+
+  /**
+   * The backup that a new cluster starts from.
+   *
+   * @param file on this machine
+   * @param isDrill the cluster must not write to its backup targets
+   */
+  record Restore(String file, String key, boolean isDrill) {}
 
   /**
    * Which cluster to join, and how.

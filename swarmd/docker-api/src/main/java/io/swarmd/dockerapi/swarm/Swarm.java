@@ -20,6 +20,7 @@ import io.swarmd.dockerapi.shape.Member;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 
 /** Routes of the swarm: init, join, update, leave and unlock. */
@@ -117,10 +118,15 @@ public final class Swarm {
     JsonNode json = Member.find(body, "Spec").orElse(JsonNodeFactory.instance.objectNode());
     ClusterSpec asked = spec(call, ClusterSpec.getDefaultInstance(), json);
     boolean autolock = on(body, "AutoLockManagers") || asked.getEncryptionConfig().getAutoLockManagers();
+    Optional<NodeLife.Restore> restore = Member.find(body, "SwarmdRestore")
+        .map(backup -> new NodeLife.Restore(text(backup, "File"), text(backup, "Key"), on(backup, "Drill")));
     String id = node.found(new NodeLife.Founding(text(body, "ListenAddr"), text(body, "AdvertiseAddr"),
         availability(body), autolock, on(body, "ForceNewCluster"), texts(body, "DefaultAddrPool"),
-        number(body, "SubnetSize"), port, text(body, "DataPathAddr")));
+        number(body, "SubnetSize"), port, text(body, "DataPathAddr"), restore));
     onManager.run();
+    if (restore.isPresent()) {
+      return Reply.ok(new TextNode(id));
+    }
     Cluster cluster = cluster();
     ClusterSpec merged = InitSpec.merged(cluster.getSpec(), asked, json);
     if (!merged.equals(cluster.getSpec())) {

@@ -71,7 +71,8 @@ final class Leadership {
         ExternalAuthorities.unreachable(), AllocatorSettings.DEFAULTS,
         drivers.whileLeading(store), this::runCommand, usage, usage.requests(), images.from(nodeId), stacks.activity()),
         List.of(routes, backups, homes, stacks, new AlertsFeature(observer::webhookIsCalled, board),
-            new ImageCopiesFeature(images::call, secrets, imageCopies), new EvacuationsFeature(imageCopies)));
+            new ImageCopiesFeature(images::call, secrets, imageCopies), new EvacuationsFeature(imageCopies),
+            backups.ofImages(imageCopies)));
     store.onLeadership(environment.newLoop("leadership"), this::changed);
   }
 

@@ -3,6 +3,7 @@ package io.swarmd.simulation.storage;
 import io.grpc.Status;
 import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.BackupTarget;
+import io.swarmd.api.v1.RestoreTestResult;
 import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.api.v1.VolumeRun;
@@ -80,6 +81,8 @@ public final class SimulatedVolumeBackups implements BackupNodes, SnapshotLister
   private final Map<StepKey, CompletableFuture<VolumeStepAnswer>> steps = new HashMap<>();
   private final List<VolumeStepCall> started = new ArrayList<>();
   private final Map<Step, String> errors = new EnumMap<>(Step.class);
+  private final Map<String, String> errorsByVolume = new HashMap<>();
+  private RestoreTestResult testResult = RestoreTestResult.newBuilder().setOutcome(RestoreTestResult.Outcome.STARTED).build();
   private String damage = "";
   private Consumer<VolumeStepCall> onSuccess = _ -> { };
 
@@ -98,6 +101,15 @@ public final class SimulatedVolumeBackups implements BackupNodes, SnapshotLister
   /** The mutable errors with which steps fail. */
   public Map<Step, String> errors() {
     return errors;
+  }
+
+  /** The mutable errors with which all steps of a volume fail. */
+  public Map<String, String> errorsByVolume() {
+    return errorsByVolume;
+  }
+
+  public void setTestOutcome(RestoreTestResult.Outcome outcome, String reason) {
+    testResult = RestoreTestResult.newBuilder().setOutcome(outcome).setReason(reason).build();
   }
 
   /** @param found what checks of a repository report; empty for none */
@@ -180,6 +192,12 @@ public final class SimulatedVolumeBackups implements BackupNodes, SnapshotLister
     if (errors.containsKey(run.getStep())) {
       return Optional.of(errors.get(run.getStep()));
     }
+    if (errorsByVolume.containsKey(call.getVolume())) {
+      return Optional.of(errorsByVolume.get(call.getVolume()));
+    }
+    if (call.hasImage() || run.getIsTest()) {
+      return Optional.empty();
+    }
     if (VolumeBackup.holdsTasks(run) && (VolumeBackup.isRestore(run) ? disks.isInUse(run.getNodeId(), call.getVolume())
         : disks.isWritten(run.getNodeId(), call.getVolume()))) {
       return Optional.of("a container runs with the volume");
@@ -200,6 +218,12 @@ public final class SimulatedVolumeBackups implements BackupNodes, SnapshotLister
   }
 
   private VolumeStepAnswer run(VolumeStepCall call) {
+    if (call.hasImage()) {
+      return runForImage(call);
+    }
+    if (call.getRun().getIsTest()) {
+      return VolumeStepAnswer.newBuilder().setTest(testResult).build();
+    }
     VolumeRun run = call.getRun();
     Data data = disks.read(run.getNodeId(), call.getVolume()).orElse(Data.EMPTY);
     switch (run.getStep()) {
@@ -219,6 +243,17 @@ public final class SimulatedVolumeBackups implements BackupNodes, SnapshotLister
       default -> throw new IllegalStateException("no node runs the step " + run.getStep());
     }
     return VolumeStepAnswer.getDefaultInstance();
+  }
+
+  private VolumeStepAnswer runForImage(VolumeStepCall call) {
+    List<BackupSnapshot> saved =
+        repository(call.getTarget()).stream().filter(snapshot -> snapshot.getHost().equals(call.getVolume())).toList();
+    if (call.getRun().getStep() == Step.SAVE && saved.isEmpty()) {
+      add(call.getTarget(), BackupSnapshot.newBuilder().setHost(call.getVolume()), 1);
+    } else if (call.getRun().getStep() == Step.TIDY) {
+      repository(call.getTarget()).removeAll(saved);
+    }
+    return VolumeStepAnswer.newBuilder().setNotFound(call.getRun().getStep() == Step.FETCH && saved.isEmpty()).build();
   }
 
   private VolumeStepAnswer swap(String volume, VolumeRun run, Data old) {

@@ -157,11 +157,15 @@ abstract class AdvisedSwarm {
         new ArrayList<>(new AlertsFeature(new Observer() { }::webhookIsCalled, board()).services(manager));
     services.addAll(List.of(leader.control().orElseThrow(), leader.homes().orElseThrow(), leader.stacks().orElseThrow(),
         leader.volumeBackups(backups).orElseThrow(), new RoutesService(manager, proxyReports()), new EmptyPreparation(),
-        new StackBackupsService(manager), new AccessService(environment, store(), leader.members(), Runnable::run),
+        stackBackups(), new AccessService(environment, store(), leader.members(), Runnable::run),
         new LocalVolumesService(environment, store(), leader.members(), Runnable::run,
             (_, _) -> CompletableFuture.completedFuture(Map.of()), (_, _) -> "")));
     return new SimulatedSwarmctl(environment, services, user)
         .run(Stream.of(line.strip().split(" ", -1)).map(word -> word.replace('~', ' ')).toArray(String[]::new));
+  }
+
+  StackBackupsService stackBackups() {
+    return new StackBackupsService(new ManagerContext(environment, store(), leader().members(), Runnable::run), backups);
   }
 
   /** The daemon's service only saves round trips, but without one swarmctl takes the manager for an older release. */

@@ -100,8 +100,8 @@ final class DeployPlan {
       return stack.save();
     });
     this.before = new StackView(copy.unfiltered(), stored.name());
-    revision.setVerified(verify.orElse(false)).setRollbackTo(target.rollbackTo()).addAllNotes(target.notes())
-        .setAcceptsChanges(options.getAcceptChanges())
+    revision.setVerified(verify.orElse(false) && !options.getUnverified())
+        .setRollbackTo(target.rollbackTo()).addAllNotes(target.notes()).setAcceptsChanges(options.getAcceptChanges())
         .setAuthor(author.getAuthor().hasUser() ? author.getAuthor().getUser().getName() : "root");
     addRemovals();
     target.services().forEach(this::addService);

@@ -8,10 +8,12 @@ import io.swarmd.loop.EventLoop;
 import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.model.rollout.RequestCounts.Counts;
+import io.swarmd.model.stack.HttpStatuses;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.stacks.revision.ServiceTasks;
 import io.swarmd.store.control.AsyncCall;
 import io.swarmd.store.control.CallResult;
+import io.swarmd.store.rules.Requests;
 import io.swarmd.store.rules.ServiceTraits;
 import io.swarmd.store.stack.TaskProbes;
 import io.swarmd.store.stack.TaskProbes.Served;
@@ -163,7 +165,7 @@ public record Baselines(TaskProbes probes, RequestCounts counts, EventLoop loop)
   private static void addBest(List<Response> candidates, Served served, Baseline.Builder baseline) {
     List<Response> responses = candidates.stream().filter(request -> hasStatus(request, served))
         .map(request -> request.toBuilder().setStatus(served.statuses().get(Requests.key(request))).build())
-        .filter(response -> response.getStatus() < Expectation.SERVER_ERROR).toList();
+        .filter(response -> response.getStatus() < HttpStatuses.SERVER_ERROR).toList();
     if (responses.isEmpty()) {
       return;
     }

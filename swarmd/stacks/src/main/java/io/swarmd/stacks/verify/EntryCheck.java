@@ -8,6 +8,7 @@ import io.swarmd.api.v1.DeployStep;
 import io.swarmd.api.v1.DeployStep.Progress;
 import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.task.TaskTime;
+import io.swarmd.store.rules.Requests;
 import io.swarmd.store.rules.ServiceTraits;
 import java.time.Duration;
 import java.util.HashMap;

@@ -5,7 +5,9 @@ import io.swarmd.api.v1.DeployStep.Baseline;
 import io.swarmd.api.v1.DeployStep.Response;
 import io.swarmd.api.v1.StackRevisionOrBuilder;
 import io.swarmd.model.route.Route;
+import io.swarmd.model.stack.HttpStatuses;
 import io.swarmd.stacks.verify.Finding.Kind;
+import io.swarmd.store.rules.Requests;
 import io.swarmd.store.rules.ServiceTraits;
 import io.swarmd.store.stack.TaskProbes.Served;
 import java.util.ArrayList;
@@ -28,12 +30,6 @@ import java.util.stream.Collectors;
  */
 public record Expectation(Set<Integer> ports, List<Response> responses, boolean needsAnyPort, Set<Integer> fixedPorts,
     Set<Integer> optionalPorts) {
-
-  static final int SERVER_ERROR = 500;
-  private static final int CLIENT_ERROR = 400;
-  /** A probe each second may exceed a rate limit, which shows that the program works. */
-  private static final int TOO_MANY_REQUESTS = 429;
-  private static final Set<Integer> NOT_YET = Set.of(502, 503, 504);
 
   /** How much a version may differ from the one that it replaces. */
   public enum Tolerance {
@@ -92,7 +88,7 @@ public record Expectation(Set<Integer> ports, List<Response> responses, boolean 
   }
 
   static boolean isSuccess(Response response) {
-    return response.getStatus() > 0 && response.getStatus() < CLIENT_ERROR;
+    return HttpStatuses.isSuccess(response.getStatus());
   }
 
   boolean isEmpty() {
@@ -119,10 +115,10 @@ public record Expectation(Set<Integer> ports, List<Response> responses, boolean 
     if (status == null) {
       return expected.getUnanswered() ? Finding.WORKS : new Finding(Kind.UNKNOWN, "does not respond " + where(expected));
     }
-    if (status < (isSuccess(expected) ? CLIENT_ERROR : SERVER_ERROR) || status == TOO_MANY_REQUESTS) {
+    if (HttpStatuses.isNoWorse(status, expected.getStatus())) {
       return Finding.WORKS;
     }
-    return new Finding(NOT_YET.contains(status) ? Kind.UNAVAILABLE : Kind.WRONG,
+    return new Finding(HttpStatuses.isNotYet(status) ? Kind.UNAVAILABLE : Kind.WRONG,
         "responds " + where(expected) + " with status " + status, status, served.bodies().getOrDefault(key, ""), 0);
   }
 

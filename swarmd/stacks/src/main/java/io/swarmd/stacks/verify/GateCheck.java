@@ -5,6 +5,7 @@ import io.swarmd.api.v1.RouteRequest;
 import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.stacks.revision.ServiceTasks;
+import io.swarmd.store.rules.Requests;
 import io.swarmd.store.rules.ServiceTraits;
 import java.time.Duration;
 import java.time.Instant;

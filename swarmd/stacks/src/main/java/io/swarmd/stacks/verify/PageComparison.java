@@ -8,7 +8,9 @@ import io.swarmd.api.v1.DeployStep.Response;
 import io.swarmd.api.v1.RouteRequest;
 import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.route.Route;
+import io.swarmd.model.stack.HttpStatuses;
 import io.swarmd.stacks.revision.ServiceTasks;
+import io.swarmd.store.rules.Requests;
 import io.swarmd.store.rules.ServiceTraits;
 import java.time.Duration;
 import java.time.Instant;
@@ -101,7 +103,7 @@ final class PageComparison {
   }
 
   private static boolean hasServerError(Side side) {
-    return side.check().last().filter(finding -> finding.status() >= Expectation.SERVER_ERROR).isPresent();
+    return side.check().last().filter(finding -> finding.status() >= HttpStatuses.SERVER_ERROR).isPresent();
   }
 
   /** Call this for {@link Result#ONLY_NEW_FAILS}. */

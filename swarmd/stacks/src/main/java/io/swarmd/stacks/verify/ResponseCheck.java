@@ -10,6 +10,7 @@ import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.time.Durations;
 import io.swarmd.stacks.revision.ServiceTasks;
 import io.swarmd.store.Table;
+import io.swarmd.store.rules.Requests;
 import io.swarmd.store.rules.ServiceTraits;
 import java.time.Duration;
 import java.time.Instant;

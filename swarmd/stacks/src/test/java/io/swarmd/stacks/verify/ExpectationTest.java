@@ -9,6 +9,7 @@ import io.swarmd.api.v1.DeployStep.Baseline;
 import io.swarmd.api.v1.DeployStep.Response;
 import io.swarmd.model.route.Route;
 import io.swarmd.stacks.verify.Expectation.Tolerance;
+import io.swarmd.store.rules.Requests;
 import io.swarmd.store.rules.ServiceTraits;
 import io.swarmd.store.stack.TaskProbes.Served;
 import io.swarmd.store.state.StoreState;

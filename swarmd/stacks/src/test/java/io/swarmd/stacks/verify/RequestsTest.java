@@ -9,6 +9,7 @@ import io.swarmd.api.v1.DeployStep.Response;
 import io.swarmd.api.v1.RouteRequest;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.service.Stack;
+import io.swarmd.store.rules.Requests;
 import io.swarmd.store.rules.ServiceTraits;
 import io.swarmd.store.state.StoreState;
 import java.util.List;

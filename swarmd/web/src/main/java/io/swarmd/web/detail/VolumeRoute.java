@@ -48,7 +48,8 @@ public record VolumeRoute(Managers managers) {
     if (row.volume().hasBackupSummary()) {
       BackupSummary backup = row.volume().getBackupSummary();
       volume.set("backup", new Entry().text("schedule", backup.getSchedule()).text("target", backup.getTarget())
-          .time("last", backup.getLast()).time("next", backup.getNext()).text("running", backup.getRunning()).json());
+          .time("last", backup.getLast()).time("next", backup.getNext()).text("running", backup.getRunning())
+          .time("safe", backup.getSafe()).text("test", backup.getTest()).time("tested", backup.getTestedAt()).json());
     }
     if (copy.getMeasured()) {
       volume.put("size", copy.getSize()).put("changed", copy.getChangedSeconds());

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The laptop of {@code swarmd/packaging/test/bare-servers}. */
 final class Laptop {
@@ -28,7 +30,12 @@ final class Laptop {
 
   /** Starts it with these packages, and the servers m1 to m4. */
   static void start(String packages) throws IOException {
-    Machine.onHost("swarmd/packaging/test/bare-servers", packages, 1, 2, 3, 4);
+    start(packages, 4);
+  }
+
+  static void start(String packages, int servers) throws IOException {
+    Machine.onHost("swarmd/packaging/test/bare-servers",
+        Stream.concat(Stream.of(packages), IntStream.rangeClosed(1, servers).boxed()).toArray());
     Path shopRoot = Files.createDirectories(Checkout.file("target/shop")).resolve("root.tar");
     if (Files.notExists(shopRoot)) {
       Machine.onHost("docs/examples/shop/images/make", "root", shopRoot.resolveSibling("draft.tar"));

@@ -7,6 +7,7 @@ import io.swarmd.identity.file.Directories;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmctl;
 import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.backup.StackCopy;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.testtools.Tools;
 import io.swarmd.testtools.engine.Output;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -84,10 +86,38 @@ class StackBackupsSoakTest {
       long afterBackup = rows(database);
       long written = await("later rows").atMost(Swarm.PATIENCE).until(() -> rows(database), count -> count > afterBackup);
 
-      swarmctl.shows("volume", "restore", "--force", data);
+      swarmctl.shows("stack", "restore", "--force", site.stack());
 
       assertThat(rows(database)).isBetween(acknowledged, written - 1);
       exec(database.service(), database.check()).orFail();
+    }
+    assertThat(swarmctl.shows("backup", "test", site.stack()))
+        .containsPattern(Pattern.quote(VolumeNames.describe(data)) + ", backup of \\S+: started");
+  }
+
+  /** The file is broken only during the backup. */
+  private static void brokenFileFailsTheRestoreTest(Site site, Database database, String file) {
+    exec(database.service(), "cp -p %1$s /tmp/good; yes | head -c 8192 | dd of=%1$s conv=notrunc".formatted(file)).orFail();
+    swarmctl.shows("stack", "backup", site.stack());
+    exec(database.service(), "dd if=/tmp/good of=%s bs=8192 count=1 conv=notrunc".formatted(file)).orFail();
+
+    assertThat(swarmctl.run("backup", "test", site.stack()).text()).contains("failed: on the restored files, the service ");
+    assertThat(swarmctl.run("status", site.stack()).text()).contains("the restore test failed");
+  }
+
+  private static void copyHasTheBackupAndItsOwnFiles(Site site, Database database) throws IOException {
+    String copy = site.stack() + "2";
+    long rows = rows(database);
+    try {
+      swarmctl.shows("stack", "restore", "--force", "--as", copy, site.stack());
+      Database copied = new Database(database.service().replace(site.stack(), copy), database.load(), database.count(), "");
+      assertThat(rows(copied)).isEqualTo(rows);
+      exec(copied.service(), "(" + copied.load() + ") > /tmp/load 2>&1 < /dev/null &").orFail();
+      await("rows of the copy").atMost(Swarm.PATIENCE).until(() -> rows(copied), count -> count > rows);
+      assertThat(rows(database)).isEqualTo(rows);
+    } finally {
+      swarmctl.run("stack", "rm", copy);
+      Directories.deleteTree(Path.of(StackCopy.DIRECTORY, copy));
     }
   }
 
@@ -99,11 +129,13 @@ class StackBackupsSoakTest {
       site.install();
       exec(site.service("db"), "pgbench -i -q -U notes notes").orFail();
 
-      restoreBackupsUnderLoad(site, site.service("db"), new Database(site.service("db"),
-          "pgbench -n -R 50 -T 9999 -U notes notes",
+      Database database = new Database(site.service("db"), "pgbench -n -R 50 -T 9999 -U notes notes",
           "psql -U notes -Atc 'select count(*) from pgbench_history'", """
               pg_amcheck -U notes --install-missing --heapallindexed notes && psql -U notes -Atc \
-              'select sum(abalance) = (select sum(delta) from pgbench_history) from pgbench_accounts' | grep -x t"""));
+              'select sum(abalance) = (select sum(delta) from pgbench_history) from pgbench_accounts' | grep -x t""");
+      restoreBackupsUnderLoad(site, site.service("db"), database);
+      copyHasTheBackupAndItsOwnFiles(site, database);
+      brokenFileFailsTheRestoreTest(site, database, "/var/lib/postgresql/data/global/pg_control");
     }
   }
 
@@ -136,9 +168,11 @@ class StackBackupsSoakTest {
 
       restoreBackupsUnderLoad(site, data, database);
 
+      copyHasTheBackupAndItsOwnFiles(site, database);
       long restored = rows(database);
-      swarmctl.shows("volume", "restore", "--force", "--undo", data);
+      swarmctl.shows("stack", "restore", "--force", "--undo", site.stack());
       assertThat(rows(database)).isGreaterThan(restored);
+      brokenFileFailsTheRestoreTest(site, database, "/data/guestbook.db");
       liveBackupReplacesADeletedDirectory(site, directory, database);
     }
   }

@@ -4,6 +4,7 @@ import com.google.protobuf.Timestamp;
 import io.swarmd.agent.docker.capture.FileCapture;
 import io.swarmd.agent.docker.capture.TooLargeException;
 import io.swarmd.agent.docker.engine.Engine;
+import io.swarmd.agent.docker.isolated.IsolatedContainer;
 import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.api.v1.VolumeStepCall;
 import io.swarmd.identity.file.Directories;
@@ -80,6 +81,7 @@ final class LocalCopies {
     try {
       if (hasLeftovers) {
         containers().unpause();
+        IsolatedContainer.removeAll(engine);
         Directories.deleteTree(Path.of(engine.json("/info").path("DockerRootDir").asText(), DIRECTORY));
         hasLeftovers = false;
       }

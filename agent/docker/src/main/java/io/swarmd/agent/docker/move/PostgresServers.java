@@ -8,11 +8,15 @@ import io.swarmd.api.Mount;
 import io.swarmd.api.Task;
 import io.swarmd.model.service.ServiceOption;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Keeps a second PostgreSQL server off a volume where managers cannot tell from the spec that an image runs one. Its lock file
@@ -20,6 +24,10 @@ import java.util.Optional;
  */
 public record PostgresServers(Engine engine) {
   private static final String LOCK_FILE = "postmaster.pid";
+  private static final int MAX_LOCK_BYTES = 8192;
+
+  /** Such as {@code 18/docker/postmaster.pid}. */
+  private static final int MAX_DATA_DEPTH = 3;
 
   /**
    * Checks a container that is about to start.
@@ -39,6 +47,21 @@ public record PostgresServers(Engine engine) {
                   + ", in container " + twin.name() + ": run one server, and update it stop-first");
             });
       }
+    }
+  }
+
+  /** Whether a server on these files accepts no connections yet. It listens during its recovery, which may still fail. */
+  static boolean isRecovering(Path data) throws IOException {
+    try (Stream<Path> locks = Files.find(data, MAX_DATA_DEPTH, (file, kind) -> file.endsWith(LOCK_FILE) && kind.isRegularFile()
+        && kind.size() < MAX_LOCK_BYTES)) {
+      for (Path lock : locks.toList()) {
+        if (Files.readAllLines(lock, StandardCharsets.ISO_8859_1).stream().anyMatch(line -> line.strip().equals("starting"))) {
+          return true;
+        }
+      }
+      return false;
+    } catch (NoSuchFileException | UncheckedIOException changing) {
+      return true;
     }
   }
 

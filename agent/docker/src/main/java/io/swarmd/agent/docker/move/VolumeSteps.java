@@ -3,6 +3,8 @@ package io.swarmd.agent.docker.move;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.agent.dispatch.ManagerRpc;
 import io.swarmd.agent.docker.engine.Engine;
+import io.swarmd.agent.docker.image.ImageExchange;
+import io.swarmd.agent.docker.image.ImageSnapshots;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.FolderAnswer;
 import io.swarmd.api.v1.TargetFoldersGrpc;
@@ -54,14 +56,19 @@ public final class VolumeSteps {
   private final ManagerRpc managers;
   private final VolumeUploads uploads;
   private final VolumeRestores restores;
+  private final RestoreTester tester;
+  private final Optional<ImageSnapshots> images;
   /** The oldest first. Finished ones stay, so that a late call gets their result. */
   private final Map<StepKey, StartedStep> steps = new LinkedHashMap<>();
 
-  public VolumeSteps(Engine engine, VolumeMoves moves, Optional<MountedDisks> disks, ManagerRpc managers) {
+  public VolumeSteps(Engine engine, VolumeMoves moves, Optional<MountedDisks> disks, ManagerRpc managers,
+      Optional<ImageExchange> images) {
     this.moves = moves;
     this.managers = managers;
     this.uploads = new VolumeUploads(engine, moves, disks);
     this.restores = new VolumeRestores(engine, moves, disks);
+    this.tester = new RestoreTester(engine, moves, uploads.copies());
+    this.images = images.map(ImageSnapshots::new);
   }
 
   /** Unpauses the containers and deletes the copies of a backup that an earlier process has left. Does not block. */
@@ -69,7 +76,7 @@ public final class VolumeSteps {
     Thread.ofPlatform().daemon().name("backup-leftovers").start(() -> {
       try {
         if (moves.isOpen()) {
-          uploads.removeLeftovers();
+          uploads.copies().removeLeftovers();
         }
       } catch (IOException | RuntimeException failure) {
         log.debug("the next backup removes what an interrupted one has left", failure);
@@ -129,6 +136,12 @@ public final class VolumeSteps {
       Restic restic = new Restic(call.getTarget(), Restic.DEFAULT_IDLE_TIMEOUT, (target, step) -> useDirectory(
           UseFolderRequest.newBuilder().setVolume(call.getVolume()).setTarget(target.getName()).setCall(step).build()),
           cache(call.getTarget()), cancellation);
+      if (call.hasImage()) {
+        return images.orElseThrow(() -> new IOException("its node does not exchange images")).run(call, restic);
+      }
+      if (call.getRun().getIsTest()) {
+        return VolumeStepAnswer.newBuilder().setTest(tester.run(call, restic)).build();
+      }
       switch (call.getRun().getStep()) {
         case CHECK -> uploads.check(call, restic);
         case SAVE -> uploads.save(call, restic);

@@ -56,8 +56,8 @@ final class VolumeUploads {
     this.copies = new LocalCopies(engine, moves, this::files);
   }
 
-  void removeLeftovers() throws IOException {
-    copies.removeLeftovers();
+  LocalCopies copies() {
+    return copies;
   }
 
   void check(VolumeStepCall call, Restic restic) throws IOException {

@@ -55,7 +55,8 @@
 /**
  * @typedef {Named & {subnets?: string[], driver?: string, ingress?: boolean, internal?: boolean, attachable?: boolean}} Network
  * @typedef {Named & {group?: string, driver?: string, size?: number, nodes?: string[]}} ClusterVolume
- * @typedef {{schedule?: string, target?: string, last?: number, next?: number, running?: string}} BackupPlan
+ * @typedef {{schedule?: string, target?: string, last?: number, next?: number, running?: string, safe?: number, test?: string,
+ *   tested?: number}} BackupPlan
  * @typedef {{name: string, node: string, nodeName: string, status: string, services: string[], size?: number,
  *   changed?: number, backup?: BackupPlan}} LocalVolume
  * @typedef {{id: string, at: number, size?: number, note?: string}} Backup

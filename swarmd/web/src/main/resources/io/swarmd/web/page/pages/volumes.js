@@ -56,10 +56,28 @@ export function volumeTable(volumes) {
     {title: 'Status', cell: volumeStatusCell, style: 'text'},
     {title: 'Node', cell: one => nodeLink(one.node, one.nodeName), sort: one => one.nodeName},
     {title: 'Services', cell: one => stacked(one.services.map(name => objectLink('service', name))), style: 'wide'},
-    {title: 'Last backup', cell: one => age(one.backup?.last) || 'none', sort: one => one.backup?.last, style: 'wide muted'},
+    {title: 'Safe backup', cell: one => safeBackup(one.backup), sort: one => one.backup?.safe, style: 'wide muted'},
+    {title: 'Last test', cell: one => lastTest(one.backup), sort: one => one.backup?.tested, style: 'wide muted'},
     {title: 'Next backup', cell: one => age(one.backup?.next), sort: one => one.backup?.next, style: 'wide muted'},
     ...volumes.some(one => one.size !== undefined) ? [size] : [],
   ]);
+}
+
+/**
+ * Only a backup that outlives its node protects the data.
+ *
+ * @param {BackupPlan | undefined} plan
+ */
+function safeBackup(plan) {
+  if (plan?.safe) {
+    return age(plan.safe);
+  }
+  return plan?.last ? html`none<small>The last one may be lost with its node.</small>` : 'none';
+}
+
+/** @param {BackupPlan | undefined} plan */
+function lastTest(plan) {
+  return plan?.test ? html`${plan.test}<small>${age(plan.tested)}</small>` : '';
 }
 
 /** @param {ClusterVolume[]} volumes */
@@ -126,6 +144,5 @@ export function volumePage(name) {
     actions: when(plan && mayManage(), () => button('Back up now', backUp, 'primary')),
   }, html`${statusPanel(status)}<div class="card">${loaded(source, () => volumeTable(copies))}</div>
     ${when(copies.length, () => card('Backups', plan ? backupTable(name, plan)
-      : name.includes(':') ? emptyNote('This is a directory on its node. Backups cover only volumes, so back it up on that node.')
-      : emptyNote('No backups are configured. Add a backup target, and give the volume the label swarmd.backup.')))}`);
+      : emptyNote('No backups are configured. Add a backup target, and run "swarmctl backup enable".')))}`);
 }

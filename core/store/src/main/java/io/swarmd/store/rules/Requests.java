@@ -1,4 +1,4 @@
-package io.swarmd.stacks.verify;
+package io.swarmd.store.rules;
 
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.ServiceSpec;
@@ -10,7 +10,6 @@ import io.swarmd.model.route.Route;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.store.Table;
-import io.swarmd.store.rules.ServiceTraits;
 import io.swarmd.store.stack.StoredStacks;
 import java.util.Collection;
 import java.util.HashMap;
@@ -24,14 +23,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The requests with which deploys check tasks (docs/reference/orchestration/stack-revisions.md). Pure. */
-final class Requests {
+/** The requests with which deploys and restore tests check tasks (docs/reference/orchestration/stack-revisions.md). Pure. */
+public final class Requests {
 
   /** Those of mail, DNS, SSH, databases, caches, message brokers and debuggers. */
   private static final Set<Integer> OTHER_PROTOCOLS = Set.of(21, 22, 23, 25, 53, 110, 143, 389, 445, 465, 587, 636, 853, 993, 995,
       1025, 1433, 1521, 1883, 2181, 2222, 2379, 2380, 3306, 4222, 4369, 5005, 5222, 5432, 5671, 5672, 6379, 6432, 8883,
       9042, 9092, 9229, 11_211, 25_565, 25_672, 26_257, 26_379, 27_017);
-  static final Set<Integer> HTTPS_PORTS = Set.of(443, 8443);
+  public static final Set<Integer> HTTPS_PORTS = Set.of(443, 8443);
   private static final int FAST_CGI = 9000;
   private static final Pattern HOSTS_VARIABLE =
       Pattern.compile("\\w*(?:ALLOWED_HOSTS|TRUSTED_HOSTS|TRUSTED_DOMAINS)=\\W*(\\w[\\w.-]{0,252}).*", Pattern.DOTALL);
@@ -40,14 +39,14 @@ final class Requests {
   private Requests() {}
 
   /** Under which name a node reports the result, and users read of it. */
-  static String key(Response request) {
+  public static String key(Response request) {
     if (!request.getRoute().isEmpty()) {
       return request.getRoute();
     }
     return "port " + request.getPort() + (request.getTls() ? " (HTTPS, Host: " : " (Host: ") + request.getHost() + ")";
   }
 
-  static boolean maySpeakHttp(ServiceSpec spec, int port) {
+  public static boolean maySpeakHttp(ServiceSpec spec, int port) {
     ContainerSpec container = spec.getTask().getContainer();
     boolean isPhpFpm = port == FAST_CGI
         && (container.getImage() + container.getCommandList() + container.getArgsList()).contains("fpm");
@@ -58,7 +57,7 @@ final class Requests {
    * The requests for a port without a route. Programs may reject a host name before they do anything else, so there is one for
    * each name that clients may use, the likeliest first.
    */
-  static List<Response> candidates(ServiceTraits version, Task task, int port) {
+  public static List<Response> candidates(ServiceTraits version, Task task, int port) {
     Stream<Response.Builder> routed = StoredStacks.services(version.view(), Stack.of(version.spec().getAnnotations())).stream()
         .flatMap(service -> new ServiceTraits(service, version.view()).routes().stream()).limit(MAX_STACK_HOSTS)
         .map(route -> Response.newBuilder().setHost(host(route)).setScheme(scheme(route)));
@@ -74,7 +73,7 @@ final class Requests {
   }
 
   /** Leaves out the routes that this version does not have. */
-  static List<RouteRequest> of(Collection<Response> requests, ServiceTraits version) {
+  public static List<RouteRequest> of(Collection<Response> requests, ServiceTraits version) {
     Map<String, Route> routes = new HashMap<>();
     version.routes().forEach(route -> routes.put(route.name(), route));
     return requests.stream().filter(request -> request.getRoute().isEmpty() || routes.containsKey(request.getRoute()))
@@ -117,7 +116,7 @@ final class Requests {
     return route.host().replace("*", "www");
   }
 
-  static String scheme(Route route) {
+  public static String scheme(Route route) {
     return route.plain() ? "http" : "https";
   }
 }

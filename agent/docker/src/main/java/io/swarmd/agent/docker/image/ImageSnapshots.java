@@ -1,0 +1,101 @@
+package io.swarmd.agent.docker.image;
+
+import com.github.dockerjava.transport.DockerHttpClient;
+import io.swarmd.agent.docker.request.ImageReference;
+import io.swarmd.api.v1.BackupSnapshot;
+import io.swarmd.api.v1.ImageStep;
+import io.swarmd.api.v1.VolumeStepAnswer;
+import io.swarmd.api.v1.VolumeStepCall;
+import io.swarmd.images.Blob;
+import io.swarmd.restic.Restic;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** Uploads an image to a backup target, loads it from there, or forgets it. Calls block, and are safe to repeat. */
+public record ImageSnapshots(ImageExchange exchange) {
+
+  private static final String FILE = "image.tar";
+  private static final String TAG = "--tag=swarmd-image";
+  private static final String ID = "id=";
+  private static final int PIPE_BYTES = 1 << 20;
+
+  public VolumeStepAnswer run(VolumeStepCall call, Restic restic) throws IOException {
+    String host = "--host=" + call.getVolume();
+    List<BackupSnapshot> saved = restic.snapshots(host, TAG);
+    switch (call.getRun().getStep()) {
+      case SAVE -> save(call.getImage(), saved, restic, host);
+      case FETCH -> {
+        if (saved.isEmpty()) {
+          return VolumeStepAnswer.newBuilder().setNotFound(true).build();
+        }
+        load(call.getImage(), saved.getLast(), restic);
+      }
+      default -> {
+        // The next backup of the swarm prunes its data.
+        for (BackupSnapshot snapshot : saved) {
+          restic.run("forget", snapshot.getId());
+        }
+      }
+    }
+    return VolumeStepAnswer.getDefaultInstance();
+  }
+
+  private void save(ImageStep image, List<BackupSnapshot> saved, Restic restic, String host) throws IOException {
+    String id = exchange.localId(image.getReference()).orElseThrow(() -> new IOException("its node no longer has the image"));
+    if (saved.stream().anyMatch(snapshot -> snapshot.getTagsList().contains(ID + id))) {
+      return;
+    }
+    restic.prepare();
+    // Saved by its id, the archive has no names, so loading it moves no tag.
+    try (DockerHttpClient.Response archive = exchange.engine().open("/images/" + id + "/get")) {
+      restic.save(FILE, output -> archive.getBody().transferTo(output), host, TAG + "," + ID + id);
+    }
+  }
+
+  private void load(ImageStep image, BackupSnapshot snapshot, Restic restic) throws IOException {
+    String savedId = snapshot.getTagsList().stream().filter(tag -> tag.startsWith(ID)).map(tag -> tag.substring(ID.length()))
+        .filter(Blob::isDigest).findFirst().orElseThrow(() -> new IOException("the backup does not name its image"));
+    if (exchange.localId(savedId).isEmpty()) {
+      pipeToEngine(snapshot, restic);
+    }
+    String id = exchange.localId(savedId).orElseThrow(() -> new IOException(
+        "the Engine has given the image another id: use the same image store as the lost node, or build the image again"));
+    // A spec may name the image by the digest of this manifest.
+    exchange.images().saved().manifest(id);
+    exchange.nameReceived(id, ImageReference.parse(image.getName()), Optional.empty());
+    exchange.markUsed(id);
+  }
+
+  private void pipeToEngine(BackupSnapshot snapshot, Restic restic) throws IOException {
+    Pipe pipe = Pipe.open();
+    CompletableFuture<Void> loaded = CompletableFuture.runAsync(() -> {
+      try (InputStream archive = new BufferedInputStream(Channels.newInputStream(pipe.source()), PIPE_BYTES)) {
+        exchange.engine().loadImage(archive);
+      } catch (IOException broken) {
+        throw new UncheckedIOException(broken);
+      }
+    }, work -> Thread.ofPlatform().daemon().name("load-image").start(work));
+    try (OutputStream archive = Channels.newOutputStream(pipe.sink())) {
+      restic.read(archive, List.of("dump", "--quiet", snapshot.getId(), FILE));
+    } catch (IOException failure) {
+      // If the Engine has failed first, restic only saw the pipe break.
+      if (!loaded.isCompletedExceptionally()) {
+        throw failure;
+      }
+    }
+    try {
+      loaded.join();
+    } catch (CompletionException failure) {
+      throw new IOException("the Engine cannot load the image: " + failure.getCause().getMessage(), failure);
+    }
+  }
+}

@@ -1,0 +1,257 @@
+package io.swarmd.simulation.advice;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.grpc.stub.StreamObserver;
+import io.swarmd.api.Task;
+import io.swarmd.api.v1.BackupTarget;
+import io.swarmd.api.v1.DataRestore;
+import io.swarmd.api.v1.LostNodesRequest;
+import io.swarmd.api.v1.ObjectStatus;
+import io.swarmd.api.v1.Problem;
+import io.swarmd.api.v1.ReplaceLostNodesResponse;
+import io.swarmd.api.v1.RestoreLostDataResponse;
+import io.swarmd.api.v1.RestoreTestResult.Outcome;
+import io.swarmd.api.v1.VolumeRun.Step;
+import io.swarmd.api.v1.VolumeStepCall;
+import io.swarmd.model.backup.ImageBackupRecord;
+import io.swarmd.model.backup.SnapshotTags;
+import io.swarmd.model.backup.TargetSecrets;
+import io.swarmd.model.service.Stack;
+import io.swarmd.model.status.NextStep;
+import io.swarmd.store.Table;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Restores and tests of a stack with two volumes, and the backups of its images. */
+class StackRestoresTest extends AdvisedSwarm {
+
+  private static final String MEDIA = "shop_media";
+  private static final String BUILT = "built:1";
+  private static final BackupTarget TARGET = BackupTarget.newBuilder().setName("offsite").setRepository("offsite").build();
+  private static final int HOUR = 3600;
+  private static final int DAY = 24 * HOUR;
+
+  @BeforeEach
+  void backUp() {
+    var _ = store().update(tx -> tx.create(Table.SECRET, TargetSecrets.secret(TARGET)));
+    update("db", "--label-add " + Stack.LABEL + "=shop");
+    node("w1").machine().data().put(MEDIA, ROWS);
+    swarmctl("volume home --force " + MEDIA + " w1");
+    create("web", "--label " + Stack.LABEL + "=shop --mount type=volume,source=" + MEDIA + ",target=/files");
+    swarmctl("backup enable --schedule @yearly");
+    swarmctl("stack backup shop");
+    advance(60);
+  }
+
+  private List<VolumeStepCall> steps(Step step) {
+    return backups.started().stream().filter(call -> call.getRun().getStep() == step).toList();
+  }
+
+  private List<VolumeStepCall> tests() {
+    return backups.started().stream().filter(call -> call.getRun().getIsTest()).toList();
+  }
+
+  private List<String> runsOfRestoredBackups() {
+    return steps(Step.FETCH).stream().flatMap(call -> backups.snapshots(TARGET).stream()
+        .filter(snapshot -> snapshot.getId().equals(call.getRun().getSnapshot()))).map(SnapshotTags::run).toList();
+  }
+
+  @Test
+  void noFilesAreReplacedWhileATaskHasOldOnes() {
+    List<Boolean> inUse = new ArrayList<>();
+    backups.onSuccess(call -> {
+      if (call.getRun().getStep() == Step.SWAP && inUse.isEmpty()) {
+        inUse.add(node("w1").machine().uses(VOLUME) || node("w1").machine().uses(MEDIA));
+      }
+    });
+
+    assertThat(swarmctl("stack restore --force shop")).contains("shop_data on w1 is restored", "shop_media on w1 is restored");
+
+    assertThat(inUse).containsExactly(false);
+    assertThat(swarmctl("stack restore --force --undo shop")).contains("shop_media on w1 has its previous files again");
+    assertThat(steps(Step.SWAP)).hasSize(4);
+  }
+
+  @Test
+  void failedDownloadStopsAndReplacesNothing() {
+    List<Task> before = liveTasks("db");
+    backups.errorsByVolume().put(MEDIA, "no space left");
+
+    assertThatThrownBy(() -> swarmctl("stack restore --force shop")).hasMessageContainingAll("no space left",
+        "volume shop_data: the restore failed: nothing was replaced, as the restore of volume shop_media has failed");
+
+    assertThat(steps(Step.SWAP)).isEmpty();
+    assertThat(liveTasks("db")).isEqualTo(before);
+    backups.errorsByVolume().clear();
+    swarmctl("stack restore --force shop");
+  }
+
+  @Test
+  void incompleteRunIsPassedOver() {
+    String complete = steps(Step.SAVE).getFirst().getRun().getId();
+    backups.errorsByVolume().put(MEDIA, "the node has failed");
+    assertThatThrownBy(() -> swarmctl("stack backup shop")).hasMessageContaining("the node has failed");
+    backups.errorsByVolume().clear();
+
+    assertThat(swarmctl("stack restore --force shop")).contains("volume shop_data has a later backup");
+
+    assertThat(runsOfRestoredBackups()).containsExactly(complete, complete);
+    swarmctl("stack backup shop");
+  }
+
+  @Test
+  void timeSelectsAnEarlierRun() {
+    String first = steps(Step.SAVE).getFirst().getRun().getId();
+    Instant between = environment.now();
+    advance(10);
+    swarmctl("stack backup shop");
+
+    swarmctl("stack restore --force --at " + between + " shop");
+
+    assertThat(runsOfRestoredBackups()).containsExactly(first, first);
+  }
+
+  @Test
+  void dataOfARemovedStackReturns() {
+    swarmctl("service rm db web");
+    advance(20);
+
+    assertThat(swarmctl("stack restore --force shop")).contains("shop_media on w1 is restored", "Stack shop has no services");
+
+    create("db", "--mount type=volume,source=" + VOLUME + ",target=/data");
+  }
+
+  @Test
+  void lostNodeIsReplaced() {
+    swarmctl("node update --label-add disk=ssd w1");
+    update("db", "--constraint-add node.labels.disk==ssd");
+    cluster.crash(node("w1"), true);
+    advance(60);
+    LostNodesRequest request = LostNodesRequest.newBuilder().addNodeIds("manager-2").setTarget("offsite").build();
+
+    assertThat(this.<RestoreLostDataResponse>call(done -> stackBackups().restoreLostData(request, done)).getProblemsList())
+        .singleElement().asString().contains("node.labels.disk");
+    assertThat(steps(Step.FETCH)).isEmpty();
+    this.<ReplaceLostNodesResponse>call(done -> stackBackups().replaceLostNodes(request, done));
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThat(this.<RestoreLostDataResponse>call(done -> stackBackups().restoreLostData(request, done)).getRestoresList())
+          .extracting(DataRestore::getName, DataRestore::getNodeName)
+          .containsExactly(tuple(VOLUME, "manager-2"), tuple(MEDIA, "manager-2"));
+    }
+    advance(60);
+
+    assertThat(this.<RestoreLostDataResponse>call(done -> stackBackups().restoreLostData(request, done)))
+        .isEqualTo(RestoreLostDataResponse.getDefaultInstance());
+    assertThat(steps(Step.SWAP)).hasSize(2);
+    swarmctl("node rm w1");
+  }
+
+  private <T> T call(Consumer<StreamObserver<T>> method) {
+    StreamRecorder<T> recorder = new StreamRecorder<>(new CompletableFuture<>());
+    method.accept(recorder);
+    environment.runFor(Duration.ofMillis(300));
+    return recorder.response().getNow(null);
+  }
+
+  private record StreamRecorder<T>(CompletableFuture<T> response) implements StreamObserver<T> {
+
+    @Override
+    public void onNext(T value) {
+      response.complete(value);
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      response.completeExceptionally(failure);
+    }
+
+    @Override
+    public void onCompleted() {
+      // The response has arrived.
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', value = {"--at 2001-01-01 shop | has no backup up to 2001-01-01", "shpo | stack shpo has no backup",
+      "--at yesterday shop | --at: write a time", "--as shop shop | stack shop exists", "--as a/b shop | copy_name: a name has",
+      "--undo shop | has no restore to undo", "--undo --node w1 shop | cannot be combined", "--target x shop | has no target x"})
+  void mistakeChangesNothing(String arguments, String error) {
+    assertThatThrownBy(() -> swarmctl("stack restore --force " + arguments)).hasMessageContaining(error);
+
+    assertThat(steps(Step.FETCH)).isEmpty();
+  }
+
+  @Test
+  void testsFollowOneScheduledBackupAWeek() {
+    swarmctl("backup enable --schedule @daily");
+    advance(7 * DAY);
+    assertThat(tests()).extracting(VolumeStepCall::getVolume).containsExactlyInAnyOrder(VOLUME, MEDIA);
+    assertThat(swarmctl("backup ls")).containsPattern("shop_data .* ago +started");
+
+    advance(DAY);
+    assertThat(tests()).hasSize(4);
+  }
+
+  @Test
+  void testsCanBeTurnedOff() {
+    swarmctl("backup enable --schedule @hourly --tests never");
+    advance(2 * HOUR);
+
+    assertThat(steps(Step.SAVE)).hasSizeGreaterThan(2);
+    assertThat(tests()).isEmpty();
+  }
+
+  @Test
+  void failedTestIsAnAlertUntilOnePasses() {
+    backups.setTestOutcome(Outcome.FAILED, "the service exited with code 1");
+    assertThatThrownBy(() -> swarmctl("backup test shop")).hasMessageContaining("shop_data: failed: the service exited");
+    backups.setTestOutcome(Outcome.SKIPPED, "no disk space");
+    assertThatThrownBy(() -> swarmctl("backup test shop")).hasMessageContaining("no disk space");
+    swarmctl("stack backup shop");
+
+    assertThat(statuses()).flatMap(ObjectStatus::getAlertsList).extracting(Problem::getText)
+        .contains("the restore test failed: the service exited with code 1");
+    backups.setTestOutcome(Outcome.FILES_CHECKED, "it needs others");
+    assertThat(follow(NextStep.RETEST_BACKUP, "shop")).contains("files checked: it needs others").doesNotContain("started");
+  }
+
+  @Test
+  void imageOutlivesItsNodesAndExpiresAfterItsService() {
+    Set<String> holders = cluster.images().holders(BUILT);
+    holders.add("w1");
+    backups.onSuccess(call -> {
+      if (call.hasImage() && call.getRun().getStep() == Step.FETCH) {
+        holders.add(call.getRun().getNodeId());
+      }
+    });
+    swarmctl("service create --name app --label " + Stack.LABEL + "=shop --image " + BUILT);
+    advance(30);
+    assertThat(swarmctl("stack backup shop")).contains("image built:1 is backed up to offsite").doesNotContain("registry");
+
+    List<String> lost = List.copyOf(holders);
+    holders.clear();
+    lost.forEach(id -> cluster.crash(node(id), true));
+    advance(180);
+    assertThat(holders).isNotEmpty().doesNotContainAnyElementsOf(lost);
+    lost.forEach(id -> cluster.start(node(id)));
+    advance(60);
+
+    swarmctl("service rm app");
+    advance(30 * DAY);
+    assertThat(backups.snapshots(TARGET)).anyMatch(snapshot -> ImageBackupRecord.isHost(snapshot.getHost()));
+    advance(2 * DAY);
+    assertThat(backups.snapshots(TARGET)).noneMatch(snapshot -> ImageBackupRecord.isHost(snapshot.getHost()));
+  }
+}
