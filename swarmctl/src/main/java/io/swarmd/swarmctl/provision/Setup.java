@@ -39,6 +39,9 @@ final class Setup {
 
     /** @param addressFields the members of Docker's request that give the node's addresses */
     Replies init(MachinePlan machine, String addressFields);
+
+    /** Runs once the swarm exists, before other machines join. */
+    default void prepareSwarm(Invocation manager) {}
   }
 
   private final Machines machines;
@@ -68,6 +71,7 @@ final class Setup {
   private void runSteps() {
     inParallel(_ -> true, this::prepare);
     inParallel(machine -> machine.entry() == MachinePlan.Entry.INIT, this::init);
+    founder.prepareSwarm(manager);
     SwarmFacts swarm = SwarmFacts.read(manager);
     inParallel(machine -> machine.isNew() && machine.entry() != MachinePlan.Entry.INIT, machine -> join(machine, swarm));
     inParallel(_ -> true, this::awaitReady);

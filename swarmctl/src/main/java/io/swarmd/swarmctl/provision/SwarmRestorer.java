@@ -1,8 +1,11 @@
 package io.swarmd.swarmctl.provision;
 
 import com.google.protobuf.Struct;
+import io.swarmd.api.v1.LostNodesRequest;
 import io.swarmd.swarmctl.backup.RecoveryKeys;
 import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.LeaderChange;
 import io.swarmd.swarmctl.connection.DockerContext;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -48,6 +51,12 @@ record SwarmRestorer(Machines machines, RecoveryKeys keys, Founding founding, Op
       refusals.add(replies);
     }
     return refusals.getFirst();
+  }
+
+  /** The checks of the new nodes would try to reach the lost ones. */
+  @Override
+  public void prepareSwarm(Invocation manager) {
+    LeaderChange.retry(manager, () -> manager.stackBackups().replaceLostNodes(LostNodesRequest.getDefaultInstance()));
   }
 
   /**

@@ -66,7 +66,7 @@ final class BackupStatuses {
             .filter(stored -> !InternalRecord.isUnreadable(stored))).stream()
         .flatMap(backup -> ImageBackupRecord.problem(backup).stream().map(text -> ProblemRules.of(StatusRules.BACKUP,
             "image " + backup.getImage().getReference() + " " + backup.getTarget(),
-            "image " + backup.getImage().getName(), text)))
+            "image " + ImageBackupRecord.shown(backup.getImage().getName()), text)))
         .map(problem -> StateName.BACKUP_PROBLEM.of(problem.build(), NextStep.CHECK_DESTINATION.text()));
   }
 

@@ -1,5 +1,6 @@
 package io.swarmd.swarmd.manager;
 
+import io.swarmd.api.Node;
 import io.swarmd.api.Secret;
 import io.swarmd.identity.certificate.NodeCredentials;
 import io.swarmd.identity.certificate.RootCertificates;
@@ -39,8 +40,13 @@ public record BackupOrigin(Path file, UnlockKey key, boolean isDrill) implements
     }
   }
 
+  /** No task of a drill may find the original's tasks on its networks. */
   private static Stored forDrill(Stored stored) {
-    return stored.object() instanceof Secret secret ? new Stored(Table.SECRET, RestoredRecords.forDrill(secret)) : stored;
+    return switch (stored.object()) {
+      case Secret secret -> new Stored(Table.SECRET, RestoredRecords.forDrill(secret));
+      case Node node -> new Stored(Table.NODE, RestoredRecords.lost(node));
+      default -> stored;
+    };
   }
 
   @Override

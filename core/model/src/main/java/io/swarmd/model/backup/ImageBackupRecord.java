@@ -51,7 +51,12 @@ public final class ImageBackupRecord {
     return name.startsWith(HOST);
   }
 
-  /** Such as "to target offsite failed: ...". */
+  /** The name of an image without its digest. */
+  public static String shown(String image) {
+    return image.replaceFirst("@.*", "");
+  }
+
+  /** Such as "the backup to target offsite failed: ...". */
   public static Optional<String> problem(ImageBackup backup) {
     if (backup.getError().isEmpty() || backup.hasUnusedSince()) {
       return Optional.empty();

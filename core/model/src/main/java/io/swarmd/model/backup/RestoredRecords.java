@@ -1,5 +1,7 @@
 package io.swarmd.model.backup;
 
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
 import io.swarmd.api.v1.VolumeBackupState;
@@ -19,6 +21,13 @@ public final class RestoredRecords {
         .or(() -> VolumeBackup.of(backedUp).map(state -> VolumeBackup.resource(withoutPendingWork(state), stored)))
         .or(() -> ImageBackupRecord.withoutRuns(backedUp))
         .orElseGet(() -> SlotHome.of(backedUp).isPresent() ? HomeData.unverifiedSlot(backedUp) : backedUp);
+  }
+
+  /** Without waiting for its heartbeat. Until then its tasks would get traffic, and restores would wait for them. */
+  public static Node lost(Node node) {
+    return node.toBuilder()
+        .setStatus(node.getStatus().toBuilder().setState(NodeStatus.State.DOWN).setMessage("the swarm was restored without it"))
+        .build();
   }
 
   /** Makes a target read-only, and returns other secrets as they are. */

@@ -62,6 +62,8 @@ final class ImageNeeds {
             && old.getTarget().equals(target))).toList()
         .forEach(target -> all.add(ImageBackup.newBuilder().setTarget(target)
             .setImage(ImageStep.newBuilder().setReference(reference).setName(image.name())).build())));
+    // Those that services run now are restored before those for rollbacks.
+    all.sort(Comparator.comparing(backup -> !covered.containsKey(backup.getImage().getReference())));
     return all;
   }
 

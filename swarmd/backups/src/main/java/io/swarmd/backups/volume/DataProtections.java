@@ -52,13 +52,14 @@ final class DataProtections {
     return (stack.isEmpty() ? view.all(Table.SERVICE) : StoredStacks.services(view, stack)).stream()
         .flatMap(service -> NeededImage.of(service.getSpec(), true).stream())
         .flatMap(image -> backups.stream().filter(backup -> backup.getImage().getReference().equals(image.reference()))
-            .map(backup -> ofImage(backup, Stack.of(image.spec().getAnnotations()), isAdmin)))
+            .map(backup -> ofImage(backup, image, isAdmin)))
         .distinct().sorted(Comparator.comparing(DataProtection::getStack).thenComparing(DataProtection::getName)).toList();
   }
 
-  private static DataProtection ofImage(ImageBackup backup, String stack, boolean isAdmin) {
-    DataProtection.Builder row = DataProtection.newBuilder().setIsImage(true).setName(backup.getImage().getName())
-        .setStack(stack).setBackupTarget(backup.getTarget()).setIsPending(!backup.hasSavedAt() && backup.getError().isEmpty())
+  private static DataProtection ofImage(ImageBackup backup, NeededImage image, boolean isAdmin) {
+    DataProtection.Builder row = DataProtection.newBuilder().setIsImage(true).setName(ImageBackupRecord.shown(image.name()))
+        .setStack(Stack.of(image.spec().getAnnotations())).setBackupTarget(backup.getTarget())
+        .setIsPending(!backup.hasSavedAt() && backup.getError().isEmpty())
         .setNote(ImageBackupRecord.problem(backup).map(text -> isAdmin ? text : "it has a problem").orElse(""));
     return (backup.hasSavedAt() ? row.setBackupTime(backup.getSavedAt()) : row).build();
   }

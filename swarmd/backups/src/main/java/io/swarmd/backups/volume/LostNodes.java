@@ -9,7 +9,9 @@ import io.swarmd.api.v1.LostNodesRequest;
 import io.swarmd.api.v1.ReplaceLostNodesResponse;
 import io.swarmd.backups.target.Targets;
 import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.model.backup.RestoredRecords;
 import io.swarmd.model.backup.TargetSecrets;
+import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.store.StoreView;
@@ -25,11 +27,13 @@ import java.util.stream.Stream;
 record LostNodes(LostNodesRequest request, StoreView view) {
 
   private List<Node> newNodes() {
-    if (request.getNodeIdsCount() == 0) {
-      throw Refusal.invalidArgument("node_ids: name the new nodes");
-    }
     return request.getNodeIdsList().stream()
         .map(id -> view.get(Table.NODE, id).orElseThrow(() -> Refusal.notFound("node", VisibleText.value(id)))).toList();
+  }
+
+  private List<Node> lost() {
+    return view.all(Table.NODE).stream().filter(node -> node.getStatus().getState() != NodeStatus.State.READY
+        && !request.getNodeIdsList().contains(node.getId())).sorted(Comparator.comparing(NodeName::of)).toList();
   }
 
   /**
@@ -38,8 +42,7 @@ record LostNodes(LostNodesRequest request, StoreView view) {
    */
   Map<String, Node> replacements() {
     List<Node> fresh = newNodes();
-    List<Node> lost = view.all(Table.NODE).stream().filter(node -> node.getStatus().getState() != NodeStatus.State.READY
-        && !request.getNodeIdsList().contains(node.getId())).sorted(Comparator.comparing(NodeName::of)).toList();
+    List<Node> lost = fresh.isEmpty() ? List.of() : lost();
     Map<String, Node> replacements = new LinkedHashMap<>();
     lost.forEach(node -> fresh.stream().filter(other -> NodeName.of(other).equals(NodeName.of(node))).findFirst()
         .ifPresent(namesake -> replacements.put(node.getId(), namesake)));
@@ -56,6 +59,8 @@ record LostNodes(LostNodesRequest request, StoreView view) {
   static ReplaceLostNodesResponse replace(LostNodesRequest request, Transaction all) {
     ReplaceLostNodesResponse.Builder response = ReplaceLostNodesResponse.newBuilder();
     LostNodes nodes = new LostNodes(request, all);
+    nodes.lost().stream().filter(node -> !NodeFitness.down(node))
+        .forEach(node -> all.update(Table.NODE, RestoredRecords.lost(node)));
     Map<String, Node> replacements = nodes.replacements();
     replacements.forEach((id, replacement) -> {
       Node lost = all.get(Table.NODE, id).orElseThrow();

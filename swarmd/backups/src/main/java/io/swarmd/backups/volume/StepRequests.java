@@ -1,11 +1,6 @@
 package io.swarmd.backups.volume;
 
 import io.swarmd.api.Node;
-import io.swarmd.api.ServiceSpec;
-import io.swarmd.api.v1.DeployStep;
-import io.swarmd.api.v1.GoodBaseline;
-import io.swarmd.api.v1.RestoreTestCall;
-import io.swarmd.api.v1.RestoreTestCall.Independence;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.api.v1.VolumeRun;
@@ -13,15 +8,8 @@ import io.swarmd.api.v1.VolumeRun.Step;
 import io.swarmd.api.v1.VolumeStepCall;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.VolumeBackup;
-import io.swarmd.model.rollout.DeployLabels;
-import io.swarmd.model.service.Stack;
-import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.StoreView;
-import io.swarmd.store.Table;
-import io.swarmd.store.rules.Requests;
-import io.swarmd.store.rules.ServiceTraits;
-import io.swarmd.store.stack.StoredStacks;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -51,30 +39,11 @@ final class StepRequests {
     } else if (run.getIsTest()) {
       call.clearTaskId();
       VolumeTasks.of(volume, node.getId(), view).forTest().ifPresent(task -> call.setTaskId(task.getId())
-          .setTest(test(new ServiceTraits(view.get(Table.SERVICE, task.getServiceId()).orElseThrow(), view))));
+          .setTest(RestoreTestRequests.of(task, view)));
     } else if (run.getStep() == Step.TIDY) {
       Reviews.request(call, state, view, now);
     }
     return call.build();
-  }
-
-  /** Has the requests of the readiness gate. */
-  private static RestoreTestCall test(ServiceTraits service) {
-    ServiceSpec spec = service.spec();
-    String stack = Stack.of(spec.getAnnotations());
-    DeployStep.Baseline baseline = StoredStacks.history(service.view(), stack).stream()
-        .flatMap(history -> history.getBaselinesList().stream())
-        .filter(good -> good.getService().equals(spec.getAnnotations().getName())).map(GoodBaseline::getBaseline).findFirst()
-        .orElse(DeployStep.Baseline.getDefaultInstance());
-    RestoreTestCall.Builder test = RestoreTestCall.newBuilder().addAllPorts(baseline.getPortsList())
-        .addAllRequests(Requests.of(baseline.getResponsesList(), service))
-        .setStartTimeout(WireTime.span(DeployLabels.timeout(spec)));
-    if (VolumeWriter.isDatabase(spec)) {
-      return test.setIndependence(Independence.INDEPENDENT).build();
-    }
-    boolean hasDatabase =
-        StoredStacks.services(service.view(), stack).stream().anyMatch(other -> VolumeWriter.isDatabase(other.getSpec()));
-    return test.setIndependence(hasDatabase ? Independence.DEPENDENT : Independence.UNKNOWN).build();
   }
 
   /** Runs that a schedule or a command starts together have the same id. */

@@ -9,6 +9,7 @@ import io.swarmd.api.v1.StoredEvent;
 import io.swarmd.api.v1.SwarmBackupState;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
+import io.swarmd.model.backup.RestoreTests;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.history.EventType;
@@ -62,7 +63,17 @@ final class RecordEvents {
     if (isNew(before.getLastRestore(), after.getLastRestore())) {
       events.add(ended(volume, after.getLastRestore()));
     }
+    if (isNew(before.getLastTest(), after.getLastTest())) {
+      events.add(after.getLastTest().getError().isEmpty() ? tested(volume, after) : ended(volume, after.getLastTest()));
+    }
     return events;
+  }
+
+  private static StoredEvent.Builder tested(EventSubject volume, VolumeBackupState state) {
+    StoredEvent.Builder event = volume.on(state.getLastTest().getNodeId()).event(EventType.BACKUP,
+        RestoreTests.hasFailed(state) ? Level.WARNING : Level.OK,
+        "restore test result: " + RestoreTests.outcome(state.getTested()));
+    return state.getTested().getReason().isEmpty() ? event : event.setDetail(EventSubject.because(state.getTested().getReason()));
   }
 
   private static boolean isNew(VolumeRun before, VolumeRun after) {
@@ -72,6 +83,9 @@ final class RecordEvents {
   private static String describe(VolumeRun run) {
     if (run.hasUndo()) {
       return "undo of the restore";
+    }
+    if (run.getIsTest()) {
+      return "restore test";
     }
     return VolumeBackup.isRestore(run) ? "restore of backup " + VolumeBackup.shortId(run.getSnapshot())
         : "backup to " + run.getPlan().getTarget();

@@ -9,6 +9,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.CountChange;
+import io.swarmd.api.v1.RestoreTestResult;
 import io.swarmd.api.v1.StackHistory;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.api.v1.StoredEvent;
@@ -146,5 +147,18 @@ class ChangeEventsTest {
     assertThat(texts(Table.RESOURCE, idle, running)).containsExactly("restore of backup 0123abcd started");
     assertThat(texts(Table.RESOURCE, running, failed)).containsExactly("restore of backup 0123abcd failed: disk full");
     assertThat(texts(Table.RESOURCE, failed, failed)).isEmpty();
+  }
+
+  @Test
+  void restoreTestIsNoBackup() {
+    VolumeRun test = VolumeRun.newBuilder().setId("r1").setIsTest(true).build();
+    VolumeBackupState.Builder state = VolumeBackupState.newBuilder().setVolume("shop_db");
+    Resource idle = VolumeBackup.resource(state.build(), Optional.empty());
+    Resource running = VolumeBackup.resource(state.clone().setRun(test).build(), Optional.empty());
+    state.setLastTest(test).getTestedBuilder().setOutcome(RestoreTestResult.Outcome.FAILED).setReason("it exited");
+
+    assertThat(texts(Table.RESOURCE, idle, running)).containsExactly("restore test started");
+    assertThat(texts(Table.RESOURCE, running, VolumeBackup.resource(state.build(), Optional.empty())))
+        .containsExactly("restore test result: failed: it exited");
   }
 }

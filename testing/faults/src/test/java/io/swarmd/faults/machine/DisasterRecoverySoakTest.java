@@ -66,7 +66,7 @@ class DisasterRecoverySoakTest {
         systemd-run -q -u s3 /srv/weed server -dir=/srv/s3 -ip=127.0.0.1 -master.telemetry=false -master.volumeSizeLimitMB=200 \\
           -volume.max=50 -s3 -s3.port=18633 -s3.ip.bind=198.51.100.9 -s3.port.iceberg=0 -s3.config=/srv/s3.json
         """);
-    type("printf 'AWS_ACCESS_KEY_ID=the-key\\nAWS_SECRET_ACCESS_KEY=the-secret\\n' > s3.env");
+    type("tar -xf swarmctl_*.tar.gz; printf 'AWS_ACCESS_KEY_ID=the-key\\nAWS_SECRET_ACCESS_KEY=the-secret\\n' > s3.env");
   }
 
   @BeforeEach
@@ -87,6 +87,7 @@ class DisasterRecoverySoakTest {
   private static void assertShopIsBack(String swarmctl, int server, String rows) {
     assertThat(type(swarmctl + SQL.formatted("select count(*) from kept"))).isEqualTo(rows);
     assertThat(type(swarmctl + " task exec shop_app.1 cat /data/invoice /media/photo").lines()).containsExactly("paid", "cat");
+    assertThat(type(swarmctl + " task exec jobs_queue.1 cat /data/job")).isEqualTo("waiting");
     assertThat(certificateAt(server)).isEqualTo(certificate);
   }
 
@@ -107,11 +108,15 @@ class DisasterRecoverySoakTest {
     certificate = certificateAt(1);
     type("docker node update --label-add disk=ssd m1; swarmctl" + SQL.formatted("create table kept as select 1 as id"));
     type("swarmctl task exec shop_app.1 sh -c 'echo paid > /data/invoice; echo cat > /media/photo'");
+    type("echo 'services: {queue: {image: \"shop.test/redis:7\", volumes: [\"/srv/jobs/data:/data\"]}}' > jobs.yaml");
+    type("swarmctl stack deploy --wait -c jobs.yaml jobs");
+    server(1).run("echo waiting > /srv/jobs/data/job");
 
     assertThat(type(PAGE.block("target add").replace("https://s3.example.com", S3)))
-        .contains("volume shop_db-data is backed up", "/data is backed up", "image shop.test/postgres:15 is backed up");
+        .contains("volume shop_db-data is backed up", "image shop.test/postgres:15 is backed up");
+    assertThat(type("swarmctl stack backup jobs")).contains("directory /srv/jobs/data is backed up");
     assertThat(type("swarmctl backup test shop")).containsPattern("shop_db-data, .*: started")
-        .containsPattern("shop_cache-data, .*: started").containsPattern("shop_media, .*: files checked: without its networks");
+        .containsPattern("shop_cache-data, .*: started").containsPattern("shop_static.*: files checked: without its networks");
   }
 
   @Test
@@ -161,14 +166,14 @@ class DisasterRecoverySoakTest {
     assertThat(type(NODES).lines()).containsExactly("m2 Ready manager", "m3 Ready manager", "m4 Ready manager");
     assertThat(type("docker node inspect -f {{.Spec.Labels.disk}} m2")).isEqualTo("ssd");
     assertShopIsBack("swarmctl", 3, "2");
-    PAGE.assertAllCommandsWereUsed();
   }
 
   @Test
   @Order(5)
   void oneServerReplacesAllThree() {
     type("swarmctl" + SQL.formatted("insert into kept values (3)"));
-    type("swarmctl stack backup shop; swarmctl cluster backups --now");
+    // Images have their names again, so the project can be deployed without a registry.
+    type("swarmctl stack deploy --wait -c jobs.yaml jobs; swarmctl stack backup shop; swarmctl cluster backups --now");
     IntStream.of(2, 3, 4).forEach(number -> server(number).cutPower());
 
     assertThat(type(RESTORE + "swarm.keys root@m5")).contains("node m5 replaces m2", "node m5 replaces m4", "its services run");
@@ -176,5 +181,6 @@ class DisasterRecoverySoakTest {
     assertThat(type(NODES)).isEqualTo("m5 Ready manager");
     assertShopIsBack("swarmctl", 5, "3");
     assertThat(type("swarmctl stack backup shop; swarmctl backup test shop")).containsPattern("shop_db-data, .*: started");
+    PAGE.assertAllCommandsWereUsed();
   }
 }

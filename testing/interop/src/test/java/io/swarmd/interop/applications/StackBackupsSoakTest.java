@@ -14,6 +14,7 @@ import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Random;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
@@ -102,7 +103,7 @@ class StackBackupsSoakTest {
     exec(database.service(), "dd if=/tmp/good of=%s bs=8192 count=1 conv=notrunc".formatted(file)).orFail();
 
     assertThat(swarmctl.run("backup", "test", site.stack()).text()).contains("failed: on the restored files, the service ");
-    assertThat(swarmctl.run("status", site.stack()).text()).contains("the restore test failed");
+    assertThat(swarmctl.run("status").text()).contains("the restore test failed");
   }
 
   private static void copyHasTheBackupAndItsOwnFiles(Site site, Database database) throws IOException {
@@ -172,9 +173,20 @@ class StackBackupsSoakTest {
       long restored = rows(database);
       swarmctl.shows("stack", "restore", "--force", "--undo", site.stack());
       assertThat(rows(database)).isGreaterThan(restored);
+      restoreReturnsTheRevisionToo(site);
       brokenFileFailsTheRestoreTest(site, database, "/data/guestbook.db");
       liveBackupReplacesADeletedDirectory(site, directory, database);
     }
+  }
+
+  private static void restoreReturnsTheRevisionToo(Site site) throws IOException {
+    site.deploy(Map.of("RELEASE", "2")).orFail();
+    site.awaitRelease("2");
+
+    assertThat(swarmctl.shows("stack", "restore", "--force", site.stack())).contains("Rolled back the services to revision 1");
+
+    site.awaitRelease("1");
+    assertThat(swarmctl.shows("stack", "restore", "--dry-run", site.stack())).doesNotContain("revision");
   }
 
   private static void liveBackupReplacesADeletedDirectory(Site site, Path directory, Database database) throws IOException {

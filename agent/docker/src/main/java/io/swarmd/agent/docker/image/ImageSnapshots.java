@@ -3,6 +3,7 @@ package io.swarmd.agent.docker.image;
 import com.github.dockerjava.transport.DockerHttpClient;
 import io.swarmd.agent.docker.request.ImageReference;
 import io.swarmd.api.v1.BackupSnapshot;
+import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.api.v1.ImageStep;
 import io.swarmd.api.v1.VolumeStepAnswer;
 import io.swarmd.api.v1.VolumeStepCall;
@@ -19,6 +20,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Uploads an image to a backup target, loads it from there, or forgets it. Calls block, and are safe to repeat. */
 public record ImageSnapshots(ImageExchange exchange) {
@@ -26,6 +29,7 @@ public record ImageSnapshots(ImageExchange exchange) {
   private static final String FILE = "image.tar";
   private static final String TAG = "--tag=swarmd-image";
   private static final String ID = "id=";
+  private static final String NAME = "name=";
   private static final int PIPE_BYTES = 1 << 20;
 
   public VolumeStepAnswer run(VolumeStepCall call, Restic restic) throws IOException {
@@ -54,16 +58,19 @@ public record ImageSnapshots(ImageExchange exchange) {
     if (saved.stream().anyMatch(snapshot -> snapshot.getTagsList().contains(ID + id))) {
       return;
     }
+    List<String> names = exchange.images().inspect(id).map(EngineImages::names).orElse(List.of());
+    String tags = Stream.concat(Stream.of(TAG, ID + id), names.stream().map(name -> NAME + name))
+        .collect(Collectors.joining(","));
     restic.prepare();
     // Saved by its id, the archive has no names, so loading it moves no tag.
     try (DockerHttpClient.Response archive = exchange.engine().open("/images/" + id + "/get")) {
-      restic.save(FILE, output -> archive.getBody().transferTo(output), host, TAG + "," + ID + id);
+      restic.save(FILE, output -> archive.getBody().transferTo(output), host, tags);
     }
   }
 
   private void load(ImageStep image, BackupSnapshot snapshot, Restic restic) throws IOException {
-    String savedId = snapshot.getTagsList().stream().filter(tag -> tag.startsWith(ID)).map(tag -> tag.substring(ID.length()))
-        .filter(Blob::isDigest).findFirst().orElseThrow(() -> new IOException("the backup does not name its image"));
+    String savedId = values(snapshot, ID).stream().filter(Blob::isDigest).findFirst()
+        .orElseThrow(() -> new IOException("the backup does not name its image"));
     if (exchange.localId(savedId).isEmpty()) {
       pipeToEngine(snapshot, restic);
     }
@@ -71,8 +78,16 @@ public record ImageSnapshots(ImageExchange exchange) {
         "the Engine has given the image another id: use the same image store as the lost node, or build the image again"));
     // A spec may name the image by the digest of this manifest.
     exchange.images().saved().manifest(id);
-    exchange.nameReceived(id, ImageReference.parse(image.getName()), Optional.empty());
+    // The next deploy finds it by the names that it had, unless other images have them now.
+    ImageDescription named = ImageDescription.newBuilder().addAllNames(values(snapshot, NAME)).build();
+    Stream.concat(named.getNamesList().stream(), Stream.of(image.getName()))
+        .forEach(name -> exchange.name(id, ImageReference.parse(name), Optional.of(named)));
     exchange.markUsed(id);
+  }
+
+  private static List<String> values(BackupSnapshot snapshot, String prefix) {
+    return snapshot.getTagsList().stream().filter(tag -> tag.startsWith(prefix)).map(tag -> tag.substring(prefix.length()))
+        .toList();
   }
 
   private void pipeToEngine(BackupSnapshot snapshot, Restic restic) throws IOException {

@@ -9,6 +9,7 @@ import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.docker.isolated.IsolatedContainer;
 import io.swarmd.api.v1.RestoreTestCall;
 import io.swarmd.api.v1.RestoreTestCall.Independence;
+import io.swarmd.api.v1.RouteRequest;
 import io.swarmd.api.v1.ServingProbe;
 import io.swarmd.api.v1.ServingResult;
 import io.swarmd.model.stack.HttpStatuses;
@@ -91,9 +92,9 @@ record TrialStart(Engine engine, RestoreTestCall test, ServingResult reference, 
         .findFirst().map(response -> "responds to " + response.getKey() + " with status " + response.getValue());
   }
 
-  /** A request that the task fails too is not compared. */
+  /** The last good version counts, as the task may have the same broken files. A request that it failed is not compared. */
   private boolean isWorse(String request, int status) {
-    int expected = reference.getStatusesOrDefault(request, HttpStatuses.SERVER_ERROR);
+    int expected = test.getStatusesOrDefault(request, reference.getStatusesOrDefault(request, HttpStatuses.SERVER_ERROR));
     return expected < HttpStatuses.SERVER_ERROR && !HttpStatuses.isNoWorse(status, expected);
   }
 
@@ -109,7 +110,7 @@ record TrialStart(Engine engine, RestoreTestCall test, ServingResult reference, 
     if (test.getIndependence() == Independence.INDEPENDENT && PostgresServers.isRecovering(data)) {
       return Optional.of("does not finish its recovery");
     }
-    return reference.getStatusesMap().keySet().stream().sorted()
+    return test.getRequestsList().stream().map(RouteRequest::getRoute)
         .filter(request -> isWorse(request, served.getStatusesOrDefault(request, HttpStatuses.SERVER_ERROR))).findFirst()
         .map(request -> "does not respond to " + request);
   }
