@@ -30,6 +30,12 @@ public final class Cancellation {
     }
   }
 
+  /** Blocks for this time, and then does as {@link #check}. Returns early only by throwing. */
+  public void checkAfter(Duration delay) throws IOException {
+    reason.copy().completeOnTimeout("", delay.toMillis(), TimeUnit.MILLISECONDS).join();
+    check();
+  }
+
   void onCancel(Consumer<String> action) {
     var _ = reason.thenAcceptAsync(action, Thread::startVirtualThread);
   }

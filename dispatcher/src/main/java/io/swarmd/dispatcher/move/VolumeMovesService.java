@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Task;
@@ -30,6 +31,7 @@ import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Index;
 import io.swarmd.store.Store;
@@ -101,8 +103,11 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
     VolumeCall.Builder call = VolumeCall.newBuilder();
     PinnedVolume.of(task, mount, view).ifPresent(volume -> call.setClaim(volume.claim(view))
         .setReceiverName(NodeName.of(view.get(Table.NODE, task.getNodeId()), task.getNodeId())));
+    Mount copied = named.getSpec().getContainer().getMounts(mount);
+    String volume = VolumeNames.mounted(copied, task.getServiceAnnotations(), task.getSlot()).orElse(copied.getSource());
+    call.setIsHostPath(VolumeNames.hostPath(copied).isPresent());
     return call.setTaskId(task.getId()).setNodeName(name).setVolume(SlotVolume.newBuilder()
-        .setName(named.getSpec().getContainer().getMounts(mount).getSource()).setServiceId(task.getServiceId())
+        .setName(volume).setServiceId(task.getServiceId())
         .setSlot(task.getSlot()).setDataId(dataId)).build();
   }
 

@@ -153,6 +153,12 @@ final class TaskData {
     if (apart.isPresent()) {
       return apart.get();
     }
+    Optional<VolumeHome> outer = volumes.stream().filter(leaving::contains)
+        .flatMap(home -> Homes.movingAround(home, view).stream()).filter(home -> !volumes.contains(home)).findFirst();
+    if (outer.isPresent()) {
+      return new Destination.Absent(outer.get().nodeId(),
+          TaskReason.waitsFor(outer.get().contents() + " to move, which contains its own"));
+    }
     Optional<Destination.Copy> copy = leaving.stream().findFirst().map(home -> copyFrom(home.nodeId()));
     if (deciding.isEmpty()) {
       return new Destination.Away(copy.orElseThrow());
@@ -179,8 +185,8 @@ final class TaskData {
   }
 
   private boolean shouldMove(DataHome home) {
-    return !(home instanceof VolumeHome volume && VolumeNames.isDirectory(volume.name()))
-        && (mode == Sticky.MOVE || !movesTo(home).isEmpty());
+    boolean isDirectory = home instanceof VolumeHome volume && VolumeNames.isDirectory(volume.name());
+    return !movesTo(home).isEmpty() || (mode == Sticky.MOVE && !isDirectory);
   }
 
   private boolean mayLeave(DataHome home) {
@@ -218,9 +224,17 @@ final class TaskData {
     List<Mount> named = SlotVolumes.named(mode.in(task)).getSpec().getContainer().getMountsList();
     List<Integer> movable = IntStream.range(0, named.size()).filter(at -> SlotVolumes.moves(named.get(at))).boxed().toList();
     boolean slotLeaves = mode == Sticky.MOVE && slotHome.filter(home -> home.nodeId().equals(source)).isPresent();
-    List<Integer> copied = movable.stream().filter(at -> Homes.of(task, mounts().get(at), view)
-        .map(home -> home.isForgotten() || home.nodeId().equals(source)).orElse(slotLeaves)).toList();
+    List<Integer> copied = IntStream.range(0, named.size()).filter(at -> {
+      Optional<VolumeHome> home = Homes.of(task, mounts().get(at), view);
+      return movable.contains(at) ? home.map(its -> its.isForgotten() || its.nodeId().equals(source)).orElse(slotLeaves)
+          : home.filter(its -> isCopiedHostPath(its, source)).isPresent();
+    }).boxed().toList();
     return new Destination.Copy(source, copied.equals(movable) ? List.of() : copied);
+  }
+
+  /** Only a user's request moves a host path, never a sticky slot. */
+  private boolean isCopiedHostPath(VolumeHome home, String source) {
+    return home.nodeId().equals(source) && !home.movesTo().isEmpty() && Homes.movingAround(home, view).isEmpty();
   }
 
   private Optional<Task> blockingTask(Destination free) {
@@ -264,8 +278,8 @@ final class TaskData {
     Optional<Node> source = destination.copy().flatMap(copy -> node(copy.sourceId()));
     List<Unit.Write> writes = new ArrayList<>();
     for (VolumeHome home : volumes) {
-      VolumeHome placed = source.isEmpty() || home.nodeId().equals(chosen.getId()) || VolumeNames.isDirectory(home.name())
-          ? home.on(chosen)
+      boolean isNewDirectory = VolumeNames.isDirectory(home.name()) && home.movesTo().isEmpty();
+      VolumeHome placed = source.isEmpty() || home.nodeId().equals(chosen.getId()) || isNewDirectory ? home.on(chosen)
           : (home.isForgotten() ? home.on(source.get()).movingTo(chosen.getId()) : home).carriedBy(task.getId());
       if (!placed.equals(home)) {
         writes.addAll(Records.putting(view, Table.RESOURCE, placed.resource(view.get(Table.RESOURCE, home.id()))));

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 public final class DrainedVolumes {
 
   public static final Flag MOVE =
-      Flag.toggle("--move-data", "stop the tasks that use the node's volumes, and copy the volumes to another node");
+      Flag.toggle("--move-data", "stop the tasks that use the node's volumes and directories, and copy these to another node");
   public static final Flag TO = Flag.text("--to", "destination node for --move-data");
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
@@ -43,7 +43,7 @@ public final class DrainedVolumes {
   private final MoveHomesRequest.Builder request;
   private final List<String> notes = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
-  /** Directories and the like, and the volumes that their services mount too. */
+  /** Data that cannot be copied, and the volumes that their services mount too. */
   private final List<String> staying = new ArrayList<>();
   /** The last line printed for each volume that moves. */
   private final Map<String, String> lastPrinted = new TreeMap<>();
@@ -114,8 +114,8 @@ public final class DrainedVolumes {
   public void follow() {
     awaitMoves();
     if (!staying.isEmpty()) {
-      throw new CommandException("the node is drained, but directories and volumes with driver options are not copied: their "
-          + "services wait for " + NodeName.of(node));
+      throw new CommandException("the node is drained, but some data cannot be copied: its services wait for "
+          + NodeName.of(node) + ". Run the command again to see why");
     }
   }
 

@@ -36,6 +36,7 @@ import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.release.Release;
+import io.swarmd.model.service.Stack;
 import io.swarmd.model.sticky.HomeData;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.Sticky;
@@ -240,15 +241,38 @@ class LocalVolumesTest {
   void uncopyableVolumesStayWithTheirGroupAndOthersMove() {
     ServiceSpec.Builder app = spec("app", "disk", "media");
     app.getTaskBuilder().getContainerBuilder().getMountsBuilder(0).getVolumeOptionsBuilder().getDriverConfigBuilder()
-        .putAllOptions(Map.of("type", "none", "o", "bind", "device", "/srv/disk"));
+        .putAllOptions(Map.of("type", "ext4", "device", "/dev/sdb"));
     control.create(app);
     create(HomeGroup.newBuilder().addAllNames(List.of("disk", "media")).setNodeId("a"));
-    assertThatThrownBy(() -> move("a", true)).hasMessageContaining("volume disk cannot move: only volumes without");
+    assertThatThrownBy(() -> move("a", true)).hasMessageContaining("volume disk cannot move: its driver options bind no");
 
     control.create(spec("db", "rows"));
     create(HomeGroup.newBuilder().addNames("rows").setNodeId("a"));
 
     assertThat(move("a", true)).containsOnlyKeys("rows");
+  }
+
+  private void pinDirectory(String stack, String path) {
+    ServiceSpec.Builder app = spec(stack + "_app");
+    app.getAnnotationsBuilder().putLabels(Stack.LABEL, stack);
+    app.getTaskBuilder().getContainerBuilder().addMountsBuilder().setSource(path).setTarget("/data");
+    control.create(app);
+    set(stack + ":" + path, "a");
+  }
+
+  @Test
+  void directoryMovesOnlyWhereItReplacesNothing() {
+    pinDirectory("shop", "/srv/shop");
+    change("b", node -> node.getDescriptionBuilder().setRelease(Release.SIXTH.number()));
+    assertThat(move("a", true)).isEqualTo(Map.of("shop:/srv/shop", "c"));
+
+    control.disks.put("c", List.of(VolumeCopy.newBuilder().setName("shop:/srv/shop").setIrreplaceable(true).build()));
+    assertThatThrownBy(() -> move("a", true)).hasMessageContaining("directory /srv/shop cannot move: c has other files at");
+
+    pinDirectory("blog", "/srv/shop/blog");
+    assertThatThrownBy(() -> move("a", true)).hasMessageContaining("it shares files with shop:/srv/shop");
+    change("a", node -> node.getDescriptionBuilder().setRelease(Release.SIXTH.number()));
+    assertThatThrownBy(() -> move("a", true)).hasMessageContaining("its node and all managers need swarmd 0.7");
   }
 
   @Test

@@ -226,6 +226,31 @@ class VolumeHomesTest {
     assertThat(cluster.commits().sticky().moves()).isEqualTo(4);
   }
 
+  private static ServiceSpec.Builder withDirectory(String name, String path) {
+    ServiceSpec.Builder spec = spec(name);
+    spec.getAnnotationsBuilder().putLabels(Stack.LABEL, "shop");
+    spec.getTaskBuilder().getContainerBuilder().addMountsBuilder().setSource(path).setTarget("/data");
+    return spec;
+  }
+
+  @Test
+  void directoriesMoveWithTheirData() {
+    start(1);
+    deploy(withDirectory("shop_app", "/srv/shop"), withDirectory("shop_worker", "/srv/shop"));
+    String home = home("shop:/srv/shop");
+    setAvailability(home, Availability.DRAIN);
+    advance(SETTLE_TIME);
+    assertThat(running()).isEmpty();
+
+    move(home);
+    advance(SETTLE_TIME.multipliedBy(3));
+
+    String next = home("shop:/srv/shop");
+    assertThat(next).isNotEqualTo(home);
+    assertThat(running()).isEqualTo(Map.of("shop_app", next, "shop_worker", next));
+    assertThat(worker(next).machine().data().all().get("shop:/srv/shop")).isEqualTo(6);
+  }
+
   @Test
   void volumeThatHadNoTaskDuringTheDrainFollowsLater() {
     start(1);

@@ -73,8 +73,11 @@ public final class SlotVolumes {
 
   /** Whether a task that has a node to copy from copies the mount at this position. */
   public static boolean copies(Task named, int position) {
-    return moves(named.getSpec().getContainer().getMounts(position))
-        && (named.getCopyMountsCount() == 0 || named.getCopyMountsList().contains(position));
+    Mount mount = named.getSpec().getContainer().getMounts(position);
+    if (named.getCopyMountsCount() == 0) {
+      return moves(mount);
+    }
+    return named.getCopyMountsList().contains(position) && (moves(mount) || VolumeNames.hostPath(mount).isPresent());
   }
 
   /** Whether a mount of a task, as its node gets it, is a volume on the node's own disk. */

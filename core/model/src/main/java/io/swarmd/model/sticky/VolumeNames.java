@@ -79,6 +79,20 @@ public final class VolumeNames {
     return Optional.ofNullable(options.get("device")).filter(_ -> options.getOrDefault("o", "").matches("(.*,)?r?bind(,.*)?"));
   }
 
+  /** The path of a directory, or the one that a volume with these options binds. */
+  public static Optional<String> hostPath(String name, Map<String, String> options) {
+    return isDirectory(name) ? Optional.of(source(name)) : boundDirectory(options);
+  }
+
+  /** The directory or file on its node that has the files of a mount, if it is not the Engine's own. */
+  public static Optional<String> hostPath(Mount mount) {
+    Driver driver = mount.getVolumeOptions().getDriverConfig();
+    if (mount.getType() == Mount.Type.VOLUME && isLocal(driver.getName(), driver.getOptionsMap())) {
+      return boundDirectory(driver.getOptionsMap());
+    }
+    return mount.getType() == Mount.Type.BIND ? Optional.of(mount.getSource()) : Optional.empty();
+  }
+
   /** The name of what a slot mounts, whether or not it can have a home. Empty if it depends on the task or the node. */
   public static Optional<String> mounted(Mount mount, Annotations service, long slot) {
     String name = switch (mount.getType()) {

@@ -8,9 +8,7 @@ import io.swarmd.model.node.NodeName;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeNames;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What a drain or a removal of a node means for its local volumes (docs/reference/orchestration/data-safety.md). Pure. */
@@ -41,11 +39,7 @@ public final class DrainPlan {
     }
     List<String> blocking = blocking().toList();
     if (!moveData && !blocking.isEmpty()) {
-      Set<Boolean> directories =
-          blockingVolumes().map(volume -> VolumeNames.isDirectory(volume.getName())).collect(Collectors.toSet());
-      plan.setRefusal(nodeName + " has " + String.join(", ", blocking) + "."
-          + (directories.contains(false) ? " Add --move-data to copy the volumes to another node." : "")
-          + (directories.contains(true) ? " Copy directories yourself, and run \"swarmctl volume home STACK:PATH NODE\"." : "")
+      plan.setRefusal(nodeName + " has " + String.join(", ", blocking) + ". Add --move-data to copy the volumes to another node."
           + " To let the tasks wait for this one, run \"swarmctl node update --availability drain " + nodeName + "\"");
     }
     return plan.build();
@@ -54,13 +48,8 @@ public final class DrainPlan {
   /** For setting the availability alone, which destroys nothing. */
   public List<String> drainWarnings() {
     return Stream.concat(leftBehind(), blockingVolumes().map(volume -> nodeName + " has " + withUsers(volume)
-        + ": its tasks wait until the node is active, or " + howToMove(volume))).toList();
-  }
-
-  private String howToMove(LocalVolume volume) {
-    return VolumeNames.isDirectory(volume.getName())
-        ? "you copy it and run \"swarmctl volume home " + volume.getName() + " NODE\""
-        : "\"swarmctl node drain " + nodeName + " --move-data\" moves the data";
+        + ": its tasks wait until the node is active, or \"swarmctl node drain " + nodeName + " --move-data\" moves the data"))
+        .toList();
   }
 
   public List<String> removalWarnings() {

@@ -8,7 +8,7 @@ import java.util.List;
  * Compares what two nodes report about a path (docs/reference/orchestration/host-directories.md, rule 4). The reports may prove
  * neither that it is the same directory nor that it is another. Pure.
  */
-final class SharedPaths {
+public final class SharedPaths {
 
   private SharedPaths() {}
 
@@ -22,7 +22,8 @@ final class SharedPaths {
     return paths.stream().allMatch(path -> path.getNodeId().equals(reference.getNodeId()) || areSame(reference, path));
   }
 
-  static boolean areSame(HostPath one, HostPath other) {
+  /** Whether both provably are the same directory or file. */
+  public static boolean areSame(HostPath one, HostPath other) {
     if (one.getState() == HostPath.State.UNKNOWN || one.getState() != other.getState()) {
       return false;
     }

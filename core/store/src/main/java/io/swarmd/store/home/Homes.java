@@ -17,6 +17,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Finds the homes of a task's data. Pure, and looks up by key only. */
 public final class Homes {
@@ -117,6 +118,19 @@ public final class Homes {
     }
     return slotsNode(task, view).filter(task.getCopyFromNodeId()::equals)
         .flatMap(_ -> view.get(Table.RESOURCE, SlotHome.id(task.getServiceId(), task.getSlot()))).map(SlotHome::dataId);
+  }
+
+  /** The outermost other directory that is to move, and whose copy will contain this one. */
+  public static Optional<VolumeHome> movingAround(VolumeHome home, StoreView view) {
+    String name = home.name();
+    if (!VolumeNames.isDirectory(name) || home.movesTo().isEmpty()) {
+      return Optional.empty();
+    }
+    // The name of a directory may end with a slash.
+    return IntStream.range(name.indexOf(':') + 2, name.length()).filter(at -> name.charAt(at) == '/')
+        .flatMap(at -> IntStream.of(at, at + 1)).filter(end -> end < name.length())
+        .mapToObj(end -> named(name.substring(0, end), view)).flatMap(Optional::stream)
+        .filter(outer -> outer.nodeId().equals(home.nodeId()) && outer.movesTo().equals(home.movesTo())).findFirst();
   }
 
   /** The task that copies a volume now. */

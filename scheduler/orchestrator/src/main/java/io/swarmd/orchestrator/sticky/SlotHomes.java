@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Stores the homes of slots that became sticky while they had tasks, deletes those of services that are not sticky any more, and
@@ -158,7 +159,9 @@ public final class SlotHomes extends Reconciler<Slot> {
     Node node = target.orElseThrow();
     List<Unit.Write> writes = new ArrayList<>();
     writes.add(new Unit.Update<>(Table.TASK, task.toBuilder().clearCopyFromNodeId().clearCopyMounts().build()));
-    volumes.forEach(home ->
+    Stream<VolumeHome> contained = Homes.all(view).stream()
+        .filter(home -> Homes.movingAround(home, view).filter(volumes::contains).isPresent());
+    Stream.concat(volumes.stream(), contained).forEach(home ->
         writes.add(new Unit.Update<>(Table.RESOURCE, home.movedTo(node).resource(view.get(Table.RESOURCE, home.id())))));
     if (mode != Sticky.OFF && stored.isPresent()) {
       Resource arrived = SlotHome.on(node, task.getServiceId(), task.getSlot()).resource(stored);

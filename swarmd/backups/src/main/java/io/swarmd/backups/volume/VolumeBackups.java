@@ -58,6 +58,7 @@ public final class VolumeBackups extends Reconciler<String> {
   private static final Duration RETRY = Duration.ofSeconds(2);
   private static final CallPolicy NODE_CALL = CallPolicy.withTimeout(Duration.ofMinutes(1)).retryAfter(RETRY, RETRY);
   private static final Duration QUEUE_TIMEOUT = Duration.ofHours(6);
+  private static final Duration TASK_START_TIMEOUT = Duration.ofMinutes(3);
   private static final Duration STOP_TIMEOUT = Duration.ofMinutes(15);
   private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(2);
   /** Retention of a run's result that nothing else keeps. */
@@ -231,8 +232,7 @@ public final class VolumeBackups extends Reconciler<String> {
       return;
     }
     VolumeBackupPlan plan = state.getRun().getPlan();
-    boolean busy = !state.getRun().getIsTest() && BackupLabels.stopsTasks(plan)
-        && VolumeTasks.of(state.getVolume(), home.getId(), view).areBusy();
+    boolean busy = mustAwaitTasks(state, home, view, now);
     if (!busy && volumeByTarget.putIfAbsent(plan.getTarget(), state.getVolume()) == null) {
       state.getRunBuilder().setNodeId(home.getId());
       Runs.enterStep(state, Step.CHECK, now);
@@ -241,6 +241,16 @@ public final class VolumeBackups extends Reconciler<String> {
     } else {
       enqueueAt(state.getVolume(), now.plus(RETRY));
     }
+  }
+
+  /** A test compares with a running task, so it gives one that is starting some time. */
+  private static boolean mustAwaitTasks(VolumeBackupState.Builder state, Node home, StoreView view, Instant now) {
+    VolumeRun run = state.getRun();
+    if (run.getIsTest()) {
+      return now.isBefore(WireTime.instant(run.getBegan()).plus(TASK_START_TIMEOUT))
+          && VolumeTasks.of(state.getVolume(), home.getId(), view).areStarting();
+    }
+    return BackupLabels.stopsTasks(run.getPlan()) && VolumeTasks.of(state.getVolume(), home.getId(), view).areBusy();
   }
 
   private void awaitOtherDownloads(VolumeBackupState.Builder state, StoreView view, Instant now) {

@@ -65,6 +65,10 @@ record VolumeTasks(String volume, List<Task> tasks, StoreView view) {
             .isPresent());
   }
 
+  boolean areStarting() {
+    return tasks.stream().anyMatch(task -> TaskStates.wanted(task) && TaskStates.observed(task) < TaskState.RUNNING_VALUE);
+  }
+
   /**
    * A restart policy could treat the stop as final for a slot. In that case no task determines the slot's state, so it is
    * refilled.

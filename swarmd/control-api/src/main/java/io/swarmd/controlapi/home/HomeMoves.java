@@ -1,6 +1,7 @@
 package io.swarmd.controlapi.home;
 
 import io.grpc.StatusRuntimeException;
+import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
@@ -8,6 +9,7 @@ import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.release.Release;
+import io.swarmd.model.sticky.HostPaths;
 import io.swarmd.model.sticky.PlacementGroup;
 import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.Sticky;
@@ -17,6 +19,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.home.HomeChoice;
 import io.swarmd.store.home.Homes;
+import io.swarmd.store.release.UpgradeGate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -34,7 +37,7 @@ public final class HomeMoves {
   private HomeMoves() {}
 
   /**
-   * The new node of each volume that a service mounts. Directories stay, and so do the volumes that their services mount.
+   * The new node of each volume that a service mounts. If one cannot be copied, the others of its services stay too.
    *
    * @param wanted the id of the node that a user chose; else empty
    * @throws StatusRuntimeException if another volume cannot move, or if all have to stay
@@ -45,7 +48,8 @@ public final class HomeMoves {
     List<ServiceSpec> specs = view.all(Table.SERVICE).stream().map(Service::getSpec).toList();
     HomeChoice choice = new HomeChoice(view);
     Map<String, Node> targets = new TreeMap<>();
-    List<String> staying = new ArrayList<>();
+    Map<String, String> paths = hostPaths(source, view);
+    List<StatusRuntimeException> staying = new ArrayList<>();
     for (SortedSet<String> group : VolumeNames.groups(specs, homes::containsKey)) {
       List<String> leaving = group.stream().filter(name -> homes.get(name).nodeId().equals(source.getId())).toList();
       if (leaving.isEmpty()) {
@@ -53,16 +57,17 @@ public final class HomeMoves {
       }
       List<ServiceSpec> users = PlacementGroup.withPeers(specs, spec -> !Collections.disjoint(VolumeNames.of(spec), group));
       checkSource(source, leaving);
-      Optional<String> fixed = neverCopied(leaving, users);
-      if (fixed.isPresent()) {
-        staying.add(fixed.get());
+      Optional<StatusRuntimeException> obstacle = obstacle(leaving, users, source, paths, view);
+      if (obstacle.isPresent()) {
+        staying.add(obstacle.get());
         continue;
       }
+      Release needed = leaving.stream().anyMatch(paths::containsKey) ? Release.SEVENTH : Release.FOURTH;
       // An earlier move may have moved some of them already, or be in progress.
       Set<String> others = group.stream().map(name -> homes.get(name).nodeId()).filter(id -> !id.equals(source.getId()))
           .collect(Collectors.toSet());
       Predicate<Node> allowed = node -> !node.getId().equals(source.getId()) && Sticky.copies(node)
-          && !Release.FOURTH.isUnknownTo(node.getDescription()) && (wanted.isEmpty() || node.getId().equals(wanted))
+          && !needed.isUnknownTo(node.getDescription()) && (wanted.isEmpty() || node.getId().equals(wanted))
           && others.stream().allMatch(node.getId()::equals);
       String before = homes.get(leaving.getFirst()).movesTo();
       Node target = choice.of(users, allowed.and(node -> node.getId().equals(before))).or(() -> choice.of(users, allowed))
@@ -73,8 +78,7 @@ public final class HomeMoves {
       leaving.forEach(name -> targets.put(name, target));
     }
     if (targets.isEmpty() && !staying.isEmpty()) {
-      throw cannotMove(staying.getFirst(), "only volumes without driver options are copied. Stop its services, copy it yourself, "
-          + "and run \"swarmctl volume home " + staying.getFirst() + " NODE\"");
+      throw staying.getFirst();
     }
     return targets;
   }
@@ -86,13 +90,48 @@ public final class HomeMoves {
     }
   }
 
-  private static Optional<String> neverCopied(List<String> leaving, List<ServiceSpec> users) {
-    return users.stream().flatMap(user -> user.getTask().getContainer().getMountsList().stream()
-        .filter(mount -> !SlotVolumes.moves(mount)).flatMap(mount -> VolumeNames.mounted(mount, user).stream()))
-        .filter(leaving::contains).findFirst();
+  /** The path of each mounted directory and bound volume whose home is this node. */
+  static Map<String, String> hostPaths(Node node, StoreView view) {
+    Map<String, String> paths = new TreeMap<>();
+    for (Service service : view.all(Table.SERVICE)) {
+      for (Mount mount : service.getSpec().getTask().getContainer().getMountsList()) {
+        VolumeNames.hostPath(mount).ifPresent(path -> VolumeNames.mounted(mount, service.getSpec())
+            .forEach(name -> paths.put(name, VolumeNames.isDirectory(name) ? VolumeNames.source(name) : path)));
+      }
+    }
+    paths.keySet().removeIf(name -> Homes.named(name, view).filter(home -> home.nodeId().equals(node.getId())).isEmpty());
+    return paths;
   }
 
-  private static StatusRuntimeException cannotMove(String name, String why) {
+  private static Optional<StatusRuntimeException> obstacle(List<String> leaving, List<ServiceSpec> users, Node source,
+      Map<String, String> paths, StoreView view) {
+    for (String name : leaving) {
+      Optional<String> reason = paths.containsKey(name) ? pathObstacle(name, source, paths, view) : optionObstacle(name, users);
+      if (reason.isPresent()) {
+        return Optional.of(cannotMove(name, reason.get()
+            + ". Stop its services, copy it yourself, and run \"swarmctl volume home " + name + " NODE\""));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<String> optionObstacle(String name, List<ServiceSpec> users) {
+    boolean hasOptions = users.stream().anyMatch(user -> user.getTask().getContainer().getMountsList().stream()
+        .anyMatch(mount -> !SlotVolumes.moves(mount) && VolumeNames.mounted(mount, user).contains(name)));
+    return hasOptions ? Optional.of("its driver options bind no directory") : Optional.empty();
+  }
+
+  private static Optional<String> pathObstacle(String name, Node source, Map<String, String> paths, StoreView view) {
+    if (Release.SEVENTH.isUnknownTo(source.getDescription()) || !UpgradeGate.isOpen(view, Release.SEVENTH)) {
+      return Optional.of("its node and all managers need swarmd " + Release.SEVENTH + " for that");
+    }
+    // Only the directories of one stack are known to contain each other when their tasks are placed.
+    return paths.keySet().stream().filter(other -> !other.equals(name) && !HostPaths.overlap(name, other))
+        .filter(other -> HostPaths.overlap(paths.get(name), paths.get(other))).findFirst()
+        .map(other -> "it shares files with " + other);
+  }
+
+  static StatusRuntimeException cannotMove(String name, String why) {
     return Refusal.failedPrecondition(VolumeNames.describe(name) + " cannot move: " + why);
   }
 }

@@ -46,7 +46,6 @@ import io.swarmd.store.release.UpgradeGate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
@@ -205,7 +204,8 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
       }
       // Operators do not see all of a spec, and its driver options count here.
       Map<String, Node> targets = HomeMoves.plan(source, request.getTargetNodeId(), store.view());
-      return requireFreeNames(targets).thenApply(_ -> tx -> {
+      MoveTargets checked = new MoveTargets(source, targets, HomeMoves.hostPaths(source, store.view()));
+      return checked.requireFree(nodes).thenApply(_ -> tx -> {
         if (!request.getDryRun() && !NodeFitness.drained(node(tx, source.getId()))) {
           throw Refusal.failedPrecondition("node " + NodeName.of(source) + " is not drained");
         }
@@ -220,20 +220,6 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
         return response.build();
       });
     });
-  }
-
-  /** A destination would refuse the copy only after the tasks have stopped. */
-  private CompletableFuture<Void> requireFreeNames(Map<String, Node> targets) {
-    List<String> asked = targets.values().stream().filter(VolumeChecks::areMadeBy).map(Node::getId).distinct().toList();
-    return nodes.query(asked, LocalVolumesCall.newBuilder().addAllNames(targets.keySet()).build()).thenAccept(responses ->
-        targets.forEach((name, target) -> {
-          if (responses.getOrDefault(target.getId(), NodeVolumes.getDefaultInstance()).getVolumesList().stream()
-              .anyMatch(copy -> copy.getName().equals(name) && copy.getIrreplaceable())) {
-            throw Refusal.failedPrecondition("volume " + name + " cannot move: " + NodeName.of(target) + " has other data under "
-                + "that name. Choose another node with --to, or run \"swarmctl volume rm " + name + " --node "
-                + NodeName.of(target) + "\"");
-          }
-        }));
   }
 
   @Override

@@ -40,6 +40,20 @@ class LocalVolumesSoakTest {
       volumes: {data: {}, more: {}}
       """;
 
+  private static final String HOST_PATHS = """
+      x-task: &task {image: %s, stop_grace_period: 0s, deploy: {restart_policy: {delay: 0s}}}
+      services:
+        db:
+          <<: *task
+          command: [bash, -c, "for f in /data/media/rows /bound/rows /file; do echo 1 >> $$f; done; exec sleep 1000"]
+          volumes: ["/mnt/shop/data:/data", "bound:/bound", "/mnt/shop/one file:/file"]
+        reader:
+          <<: *task
+          command: [sleep, "1000"]
+          volumes: ["/mnt/shop/data/media:/media:ro"]
+      volumes: {bound: {driver_opts: {type: none, o: bind, device: /mnt/shop/bound}}}
+      """;
+
   private MachineSwarm machines;
   private Engines engines;
 
@@ -98,6 +112,48 @@ class LocalVolumesSoakTest {
     assertThat(swarmctl("volume", "ls", "--local", "-q").orFail()).contains("shop_more").doesNotContain("shop_data");
   }
 
+  @Test
+  void hostPathsMoveAndReplaceOnlyUnchangedCopies() throws IOException {
+    Swarmd first = machines.nodes().get(1);
+    Swarmd second = machines.nodes().get(2);
+    machines.nodes().forEach(node -> on(node, "mount -t tmpfs tmpfs /mnt"));
+    on(first, "mkdir -p /mnt/shop/{data/media,bound}; cd /mnt/shop; echo 0 | tee data/media/rows bound/rows 'one file'; "
+        + "ln -s /etc data/link; chown -hR 70:71 .; chmod 710 data");
+    deploy(HOST_PATHS).orFail();
+    awaitHostRows(first, "0 1");
+
+    on(second, "mkdir -p /mnt/shop/bound; echo mine > /mnt/shop/bound/notes");
+    assertThat(move(first, second).text()).contains(name(second) + " has other files at /mnt/shop/bound");
+    on(second, "rm /mnt/shop/bound/notes");
+    assertThat(move(first, second).orFail()).contains("directory /mnt/shop/data/media is on " + name(second) + " now");
+    awaitHostRows(second, "0 1 1");
+    assertThat(on(second, "cd /mnt/shop; stat -c '%u:%g %a %N' data data/link one*; ls -A").lines()).containsExactly(
+        "70:71 710 'data'", "70:71 777 'data/link' -> '/etc'", "70:71 644 'one file'", "bound", "data", "one file");
+
+    swarmctl("node", "activate", name(first)).orFail();
+    move(second, first).orFail();
+    awaitHostRows(first, "0 1 1 1");
+
+    swarmctl("node", "activate", name(second)).orFail();
+    on(second, "echo edited > /mnt/shop/data/media/rows");
+    assertThat(move(first, second).text()).contains(name(second) + " has other files at /mnt/shop/data");
+    awaitHostRows(first, "0 1 1 1");
+  }
+
+  private static String on(Swarmd node, String script) {
+    return node.machine().run("bash", "-ec", script).orFail();
+  }
+
+  private Output move(Swarmd from, Swarmd to) {
+    return swarmctl("node", "drain", name(from), "--move-data", "--to", name(to));
+  }
+
+  private void awaitHostRows(Swarmd node, String expected) {
+    await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(List.of(rows(node, "shop_reader", "media"),
+        rows(node, "shop_db", "bound"), String.join(" ", on(node, "cat /mnt/shop/one*").lines().toList())))
+        .as(() -> swarmctl("stack", "ps", "--no-trunc", "shop").text()).containsOnly(expected));
+  }
+
   private static String name(Swarmd node) {
     return node.machine().name();
   }
@@ -109,8 +165,11 @@ class LocalVolumesSoakTest {
   }
 
   private Output deploy(int version) throws IOException {
-    Path file = Files.writeString(machines.directory().resolve("compose.yaml"),
-        FILE.replace("%s", PythonImage.NAME).replace("$V", Integer.toString(version)));
+    return deploy(FILE.replace("$V", Integer.toString(version)));
+  }
+
+  private Output deploy(String compose) throws IOException {
+    Path file = Files.writeString(machines.directory().resolve("compose.yaml"), compose.replace("%s", PythonImage.NAME));
     return swarmctl("stack", "deploy", "--resolve-image", "never", "-c", file.toString(), "shop");
   }
 

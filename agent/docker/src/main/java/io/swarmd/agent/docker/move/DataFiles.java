@@ -7,6 +7,8 @@ import io.swarmd.model.sticky.VolumeNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * Where this node has the files of a volume or a directory.
@@ -51,6 +53,11 @@ record DataFiles(String name, Path path, boolean isHostPath) {
     String source() {
       return mount.path("Source").asText();
     }
+  }
+
+  /** Empty for a volume that binds no directory by these options. */
+  static Optional<DataFiles> ofHostPath(String name, Map<String, String> options) {
+    return VolumeNames.hostPath(name, options).map(path -> new DataFiles(name, Path.of(path), true));
   }
 
   /** The mounts of all running containers. */

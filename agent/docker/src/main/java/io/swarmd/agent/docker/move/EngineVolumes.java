@@ -298,7 +298,7 @@ final class EngineVolumes {
     SystemCalls.syncFileSystem(volume.directory());
   }
 
-  private static void requireSame(VolumeListing sent, VolumeListing arrived) throws IOException {
+  static void requireSame(VolumeListing sent, VolumeListing arrived) throws IOException {
     if (!sent.equals(arrived)) {
       throw new IOException("the copy differs from the original" + (sent.getEntries() == arrived.getEntries()
           ? " in a name, an owner, a mode or a size"

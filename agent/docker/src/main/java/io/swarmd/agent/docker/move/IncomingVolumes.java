@@ -14,8 +14,10 @@ import io.swarmd.api.v1.VolumeRecord.State;
 import io.swarmd.loop.Backoff;
 import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.sticky.VolumeNames;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -27,6 +29,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,7 +78,8 @@ public final class IncomingVolumes {
   }
 
   public boolean isWanted() {
-    return !latest.getCopyFromNodeId().isEmpty() && mounts.stream().anyMatch(SlotVolumes::moves);
+    return !latest.getCopyFromNodeId().isEmpty()
+        && IntStream.range(0, mounts.size()).anyMatch(at -> SlotVolumes.copies(task, at));
   }
 
   /**
@@ -91,7 +95,7 @@ public final class IncomingVolumes {
     }
     for (int i = 0; i < mounts.size(); i++) {
       int position = i;
-      String name = mounts.get(i).getSource();
+      String name = nameOf(mounts.get(i));
       try {
         if (SlotVolumes.copies(task, i)) {
           moves.exclusively(name, () -> copy(position));
@@ -103,6 +107,14 @@ public final class IncomingVolumes {
     }
   }
 
+  private String nameOf(Mount mount) {
+    return VolumeNames.mounted(mount, task.getServiceAnnotations(), task.getSlot()).orElse(mount.getSource());
+  }
+
+  private Optional<DataFiles> hostPath(Mount mount) {
+    return VolumeNames.hostPath(mount).map(path -> new DataFiles(nameOf(mount), Path.of(path), true));
+  }
+
   /** Pauses for longer after a long attempt, so that a copy that always fails late does not keep disks and network busy. */
   private TemporaryFailure failed(String name, Exception failure, long began) {
     long now = System.nanoTime();
@@ -112,29 +124,31 @@ public final class IncomingVolumes {
     boolean isRemote = Status.fromThrowable(failure).getCode() == Status.Code.FAILED_PRECONDITION;
     // Omits the cause: the agent silently retries after a timeout or cancellation.
     lastFailure = Optional.of(reason.toLowerCase(Locale.ROOT).contains("no space left on device") && !isRemote
-        ? new TemporaryFailure("no space left on this node for volume " + name + ", after " + bytes / MEGABYTE
+        ? new TemporaryFailure("no space left on this node for " + VolumeNames.describe(name) + ", after " + bytes / MEGABYTE
             + " MB: free up disk space")
-        : new TemporaryFailure("cannot copy volume " + name + ": " + reason));
+        : new TemporaryFailure("cannot copy " + VolumeNames.describe(name) + ": " + reason));
     return lastFailure.get();
   }
 
   private void copy(int position) throws IOException {
     bytes = 0;
     Mount mount = mounts.get(position);
+    if (mount.getType() == Mount.Type.BIND) {
+      copyDirectory(position, hostPath(mount).orElseThrow());
+      return;
+    }
     Optional<Volume> here = moves.volumes().find(mount.getSource());
     Optional<VolumeRecord> known = here.flatMap(moves::recordOf);
     if (known.filter(this::isCompleteCopy).isPresent()) {
       return;
     }
-    if (here.isPresent() && !here.get().isLocal()) {
+    if (here.isPresent() && !here.get().isLocal() && hostPath(mount).isEmpty()) {
       throw new IOException("on this node " + EngineVolumes.NOT_LOCAL);
     }
     if (here.isPresent() && known.filter(this::belongsToSlot).isEmpty()) {
       throw new IOException("this node has other data under that name: " + removalHint(mount));
     }
-    try (InputStream parts = moves.remoteVolumes().read(
-        ReadVolumeRequest.newBuilder().setTaskId(task.getId()).setMount(position).build())) {
-      reading = Optional.of(parts);
+    try (InputStream parts = open(position)) {
       checkNotCancelled();
       // Local data is removed only after the source node starts sending.
       VolumeStream.Reader stream = new VolumeStream.Reader(parts);
@@ -150,6 +164,27 @@ public final class IncomingVolumes {
         moves.discard(known.get());
       }
       receive(mount, stream);
+    } finally {
+      reading = Optional.empty();
+    }
+  }
+
+  private InputStream open(int position) throws IOException {
+    InputStream parts =
+        moves.remoteVolumes().read(ReadVolumeRequest.newBuilder().setTaskId(task.getId()).setMount(position).build());
+    reading = Optional.of(parts);
+    return parts;
+  }
+
+  private void copyDirectory(int position, DataFiles files) throws IOException {
+    if (moves.hostPaths().copies().isReceivedBy(files.path(), task.getId())) {
+      return;
+    }
+    try (InputStream parts = open(position)) {
+      checkNotCancelled();
+      VolumeStream.Reader stream = new VolumeStream.Reader(parts);
+      moves.hostPaths().write(files, stream.begin(), task.getId(), counted(files.name(), stream), stream::listing);
+      log.info("directory {} was copied from node {}: {} bytes", files.path(), stream.begin().getNodeName(), bytes);
     } finally {
       reading = Optional.empty();
     }
@@ -183,13 +218,16 @@ public final class IncomingVolumes {
     labels.put(VolumeRecords.LABEL, task.getId());
     moves.saveRecord(partial);
     try {
-      Volume volume = moves.volumes().create(mount.getSource(), labels);
+      Optional<DataFiles> bound = hostPath(mount);
+      Volume volume = bound.isEmpty() ? moves.volumes().create(mount.getSource(), labels)
+          : moves.volumes().create(mount.getSource(), labels, mount.getVolumeOptions().getDriverConfig().getOptionsMap());
       if (!VolumeRecords.describes(partial, volume)) {
         throw new IOException("another volume with the same name was created during the copy");
       }
-      reportNanos = System.nanoTime() + FIRST_REPORT_NANOS;
-      if (!begin.getAbsent()) {
-        moves.volumes().write(volume, () -> counted(stream.next(), volume, begin), stream::listing);
+      if (bound.isPresent()) {
+        moves.hostPaths().write(bound.get(), begin, task.getId(), counted(volume.name(), stream), stream::listing);
+      } else if (!begin.getAbsent()) {
+        moves.volumes().write(volume, counted(volume.name(), stream), stream::listing);
       }
       if (begin.hasStamp()) {
         moves.stamps().write(volume.name(), VolumeGuard.received(begin.getStamp()));
@@ -207,12 +245,17 @@ public final class IncomingVolumes {
     }
   }
 
-  private byte[] counted(byte[] chunk, Volume volume, VolumeBegin begin) {
+  private EngineVolumes.Chunks counted(String name, VolumeStream.Reader stream) {
+    reportNanos = System.nanoTime() + FIRST_REPORT_NANOS;
+    return () -> counted(stream.next(), name, stream.begin());
+  }
+
+  private byte[] counted(byte[] chunk, String name, VolumeBegin begin) {
     bytes += chunk.length;
     long now = System.nanoTime();
     if (now - reportNanos >= 0) {
       reportNanos = now + REPORT_NANOS;
-      progress.accept("volume " + volume.name() + " from " + begin.getNodeName() + ": " + bytes / MEGABYTE + " MB");
+      progress.accept(VolumeNames.describe(name) + " from " + begin.getNodeName() + ": " + bytes / MEGABYTE + " MB");
     }
     return chunk;
   }
@@ -234,8 +277,19 @@ public final class IncomingVolumes {
     // An old copy that is refused keeps its record.
     moves.guard().beforeCreation(latest);
     latest.getVolumeClaimsList().forEach(claim -> requireNoLeftover(claim.getName(), knownTasks));
+    if (moves.isOpen()) {
+      mounts.stream().flatMap(mount -> hostPath(mount).stream()).forEach(this::requireNotPartial);
+    }
     forEachVolume(moves::markInUse);
     moves.guard().beforeStart(latest, first);
+  }
+
+  private void requireNotPartial(DataFiles files) {
+    try {
+      moves.hostPaths().copies().requireNotPartial(files.path());
+    } catch (IOException partial) {
+      throw TemporaryFailure.wrongData(partial.getMessage());
+    }
   }
 
   /** A machine that has become a new node, as by a restore, may still run the replicas of its former self. */

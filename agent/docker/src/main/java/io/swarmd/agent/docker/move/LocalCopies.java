@@ -80,7 +80,7 @@ final class LocalCopies {
     lock.lock();
     try {
       if (hasLeftovers) {
-        containers().unpause();
+        moves.pausedContainers().unpause();
         IsolatedContainer.removeAll(engine);
         Directories.deleteTree(Path.of(engine.json("/info").path("DockerRootDir").asText(), DIRECTORY));
         hasLeftovers = false;
@@ -88,10 +88,6 @@ final class LocalCopies {
     } finally {
       lock.unlock();
     }
-  }
-
-  private PausedContainers containers() {
-    return new PausedContainers(engine, moves.records().directory().resolveSibling("paused-containers"));
   }
 
   /** A directory that only root can enter, as copies may have set-ID files. */
@@ -156,8 +152,8 @@ final class LocalCopies {
     parts.forEach(part -> captures.put(part.files(), part.capture()));
     VolumeStepCall strictest = parts.stream().map(Part::call)
         .min(Comparator.comparing(call -> BackupLabels.maxDowntime(call.getRun().getPlan()))).orElseThrow();
-    return new WriterPause(engine, containers(), captures, BackupLabels.maxDowntime(strictest.getRun().getPlan()),
-        VolumeBackup.downtimeExceeded(strictest.getRun()));
+    return new WriterPause(engine, moves.pausedContainers(), captures,
+        BackupLabels.maxDowntime(strictest.getRun().getPlan()), VolumeBackup.downtimeExceeded(strictest.getRun()));
   }
 
   private void finish(Part part, Instant moment) throws IOException {

@@ -87,6 +87,9 @@ public final class LocalVolumeCalls {
     for (HostPath path : answer.getPathsList()) {
       if (path.getState() == HostPath.State.CONTENT) {
         VolumeCopy.Builder copy = copies.computeIfAbsent(path.getName(), name -> VolumeCopy.newBuilder().setName(name));
+        if (call.getCheckReplaceable()) {
+          copy.setIrreplaceable(!moves.hostPaths().copies().isReplaceable(Path.of(VolumeNames.source(path.getName()))));
+        }
         if (call.getMeasure()) {
           measure(Path.of(VolumeNames.source(path.getName())), endNanos - (endNanos - System.nanoTime()) / 2, copy);
         }

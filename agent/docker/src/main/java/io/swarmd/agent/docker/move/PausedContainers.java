@@ -47,6 +47,15 @@ record PausedContainers(Engine engine, Path list) {
     Files.delete(list);
   }
 
+  /** For a daemon that stops during a pause. It does not wait for the Engine, and leaves the list for the next one. */
+  void tryUnpause() {
+    try {
+      tryUnpause(Files.readAllLines(list));
+    } catch (IOException nonePaused) {
+      log.trace("no backup has paused a container", nonePaused);
+    }
+  }
+
   private void tryUnpause(List<String> ids) {
     inParallel(ids, id -> engine.ask(client -> client.unpauseContainerCmd(id).exec()));
   }

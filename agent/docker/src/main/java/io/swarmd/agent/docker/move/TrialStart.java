@@ -16,7 +16,6 @@ import io.swarmd.model.stack.HttpStatuses;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.restic.Cancellation;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -66,7 +65,7 @@ record TrialStart(Engine engine, RestoreTestCall test, ServingResult reference, 
     long began = System.nanoTime();
     long lastProblem = began;
     long lastWithoutError = began;
-    for (; ; pause()) {
+    for (; ; cancellation.checkAfter(POLL_INTERVAL)) {
       JsonNode state = container.state();
       if (!state.path("Running").asBoolean()) {
         return Optional.of("exited with code " + state.path("ExitCode").asInt());
@@ -113,15 +112,5 @@ record TrialStart(Engine engine, RestoreTestCall test, ServingResult reference, 
     return test.getRequestsList().stream().map(RouteRequest::getRoute)
         .filter(request -> isWorse(request, served.getStatusesOrDefault(request, HttpStatuses.SERVER_ERROR))).findFirst()
         .map(request -> "does not respond to " + request);
-  }
-
-  private void pause() throws IOException {
-    cancellation.check();
-    try {
-      Thread.sleep(POLL_INTERVAL);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("swarmd is stopping");
-    }
   }
 }

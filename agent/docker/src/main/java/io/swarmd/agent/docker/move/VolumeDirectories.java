@@ -3,7 +3,6 @@ package io.swarmd.agent.docker.move;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.move.EngineVolumes.Volume;
 import io.swarmd.api.v1.VolumeStepCall;
-import io.swarmd.model.sticky.VolumeNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,9 +21,7 @@ record VolumeDirectories(Engine engine, EngineVolumes volumes) {
   /** Empty for a volume whose files are in the Engine's directory. */
   Optional<DataFiles> hostPath(VolumeStepCall call) {
     String name = call.getVolume();
-    Optional<String> path = VolumeNames.isDirectory(name) ? Optional.of(VolumeNames.source(name))
-        : VolumeNames.boundDirectory(volumes.find(name).map(Volume::options).orElse(call.getVolumeOptionsMap()));
-    return path.map(found -> new DataFiles(name, Path.of(found), true));
+    return DataFiles.ofHostPath(name, volumes.find(name).map(Volume::options).orElse(call.getVolumeOptionsMap()));
   }
 
   /** The files to back up. */

@@ -33,12 +33,25 @@ final class VolumeFiles implements AutoCloseable {
   record Remap(long user, long group) {}
 
   private final Path directory;
+  /** What to read: "." or one file in the directory. */
+  private final String member;
   /** A process in a user namespace like that of the containers, where the kernel translates all ids. */
   private final Optional<Process> namespace;
 
   VolumeFiles(Path directory, Optional<Remap> remap) throws IOException {
+    this(directory, ".", remap);
+  }
+
+  private VolumeFiles(Path directory, String member, Optional<Remap> remap) throws IOException {
     this.directory = directory;
+    this.member = member;
     this.namespace = remap.isEmpty() ? Optional.empty() : Optional.of(namespace(remap.get()));
+  }
+
+  /** @param path a directory, or a single file to read */
+  static VolumeFiles ofHostPath(Path path) throws IOException {
+    return Files.isDirectory(path) ? new VolumeFiles(path, Optional.empty())
+        : new VolumeFiles(path.getParent(), "./" + path.getFileName(), Optional.empty());
   }
 
   /** Whether this process can work on the files itself. In a container, or without root, it cannot. */
@@ -67,7 +80,7 @@ final class VolumeFiles implements AutoCloseable {
   /** Writes all files as an archive whose names begin with {@code _data}, as in those of Engines. */
   void read(VolumeStream.Writer stream) throws IOException {
     try (Subprocess tar = new Subprocess(TAR, "--create", "--file=-", "--format=posix", "--sparse", "--warning=no-file-ignored",
-        "--transform=flags=rh;s,^\\.," + EngineVolumes.DATA + ",", ".")) {
+        "--transform=flags=rh;s,^\\.," + EngineVolumes.DATA + ",", "--no-unquote", member)) {
       boolean isWhole = stream.archive(tar.process.getInputStream());
       tar.requireSuccess("not all files can be read");
       if (!isWhole) {
@@ -106,7 +119,7 @@ final class VolumeFiles implements AutoCloseable {
 
   /** Lists the files on disk, independently of the program that copies them. */
   VolumeListing list() throws IOException {
-    try (Subprocess find = new Subprocess(List.of("find", "."), "-type", "s", "-o", "-type", "f", "-printf",
+    try (Subprocess find = new Subprocess(List.of("find", member), "-type", "s", "-o", "-type", "f", "-printf",
         "%s " + ENTRY + "\\0", "-o",
         "-printf", ENTRY + "\\0")) {
       InputStream entries = find.process.getInputStream();

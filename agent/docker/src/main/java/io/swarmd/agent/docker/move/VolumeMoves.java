@@ -12,6 +12,7 @@ import io.swarmd.api.v1.VolumeCall;
 import io.swarmd.api.v1.VolumeListing;
 import io.swarmd.api.v1.VolumeRecord;
 import io.swarmd.api.v1.VolumeRecord.State;
+import io.swarmd.model.sticky.VolumeNames;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -56,6 +57,7 @@ public final class VolumeMoves implements AutoCloseable {
   private final Map<Object, String> sending = new HashMap<>();
   private final Map<String, Future<?>> deletions = new HashMap<>();
   private volatile Optional<VolumeRecords> records = Optional.empty();
+  private volatile Optional<MountedDisks> disks = Optional.empty();
   private volatile Optional<RemoteVolumes> remoteVolumes = Optional.empty();
 
   public VolumeMoves(Engine engine) {
@@ -77,6 +79,10 @@ public final class VolumeMoves implements AutoCloseable {
     }
   }
 
+  public void setDisks(MountedDisks given) {
+    disks = Optional.of(given);
+  }
+
   public void setRemoteVolumes(RemoteVolumes given) {
     remoteVolumes = Optional.of(given);
   }
@@ -94,6 +100,14 @@ public final class VolumeMoves implements AutoCloseable {
 
   EngineVolumes volumes() {
     return volumes;
+  }
+
+  HostPathMoves hostPaths() {
+    return new HostPathMoves(engine, new HostPathRestores(engine, this, disks), new CopiedPaths(records().directory()));
+  }
+
+  PausedContainers pausedContainers() {
+    return new PausedContainers(engine, records().directory().resolveSibling("paused-containers"));
   }
 
   VolumeStamps stamps() {
@@ -223,6 +237,10 @@ public final class VolumeMoves implements AutoCloseable {
   private void send(VolumeCall call, OutputStream parts, Object copy) throws IOException {
     SlotVolume wanted = call.getVolume();
     VolumeBegin.Builder begin = VolumeBegin.newBuilder().setNodeName(call.getNodeName()).setDataId(wanted.getDataId());
+    if (call.getIsHostPath() && VolumeNames.isDirectory(wanted.getName())) {
+      sendDirectory(DataFiles.ofHostPath(wanted.getName(), Map.of()).orElseThrow(), begin, parts);
+      return;
+    }
     if (call.hasClaim()) {
       guard.require(call.getClaim());
     }
@@ -233,15 +251,23 @@ public final class VolumeMoves implements AutoCloseable {
       return;
     }
     Volume volume = found.get();
-    if (!volume.isLocal()) {
+    Optional<DataFiles> bound = call.getIsHostPath() ? DataFiles.ofHostPath(volume.name(), volume.options()) : Optional.empty();
+    if (!volume.isLocal() && bound.isEmpty()) {
       throw new IOException(EngineVolumes.NOT_LOCAL);
     }
     if (recordOf(volume).filter(record -> record.getState() == State.PARTIAL).isPresent()) {
       throw new IOException("it has only a part of the volume");
     }
     requireUnused(volume);
+    if (bound.isPresent()) {
+      hostPaths().describe(bound.get(), begin);
+    }
+    if (begin.getAbsent()) {
+      throw new IOException("it has lost the directory " + bound.orElseThrow().path());
+    }
     VolumeStream.Writer stream = new VolumeStream.Writer(parts, begin.putAllLabels(volume.labels()).build());
-    Optional<VolumeListing> listing = volumes.read(volume, stream);
+    Optional<VolumeListing> listing =
+        bound.isPresent() ? Optional.of(hostPaths().read(bound.get(), stream)) : volumes.read(volume, stream);
     requireUnused(volume);
     createdAt(volume);
     synchronized (this) {
@@ -265,6 +291,13 @@ public final class VolumeMoves implements AutoCloseable {
           volume.name());
     }
     log.info("volume {} was sent to the node of task {}", volume.name(), call.getTaskId());
+  }
+
+  private void sendDirectory(DataFiles files, VolumeBegin.Builder begin, OutputStream parts) throws IOException {
+    hostPaths().describe(files, begin);
+    VolumeStream.Writer stream = new VolumeStream.Writer(parts, begin.build());
+    stream.end(begin.getAbsent() ? Optional.empty() : Optional.of(hostPaths().read(files, stream)));
+    log.info("directory {} was sent to another node", files.path());
   }
 
   /** @throws IOException if the volume no longer exists */
@@ -313,5 +346,8 @@ public final class VolumeMoves implements AutoCloseable {
   @Override
   public synchronized void close() {
     timer.shutdownNow();
+    if (isOpen()) {
+      pausedContainers().tryUnpause();
+    }
   }
 }
