@@ -15,6 +15,7 @@ import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
+import io.swarmd.swarmctl.command.InterruptNotice;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.LeaderChange;
 import io.swarmd.swarmctl.command.Output;
@@ -159,13 +160,15 @@ public final class StackBackupCommands {
     BackUpStackResponse begun = LeaderRelease.call(in, Need.STACK_BACKUPS, () -> start.apply(request));
     in.warn(begun.getWarningsList());
     List<String> failures = new ArrayList<>();
-    new TreeMap<>(begun.getRunsMap()).forEach((volume, run) -> {
-      try {
-        watch.await(in, volume, run);
-      } catch (CommandException failure) {
-        failures.add(VolumeNames.describe(volume) + ": " + failure.getMessage());
-      }
-    });
+    try (InterruptNotice _ = new InterruptNotice(in, "No longer waiting: managers continue; see 'swarmctl volume ls'")) {
+      new TreeMap<>(begun.getRunsMap()).forEach((volume, run) -> {
+        try {
+          watch.await(in, volume, run);
+        } catch (CommandException failure) {
+          failures.add(VolumeNames.describe(volume) + ": " + failure.getMessage());
+        }
+      });
+    }
     return failures;
   }
 

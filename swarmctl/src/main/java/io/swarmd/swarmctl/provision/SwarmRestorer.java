@@ -34,6 +34,7 @@ record SwarmRestorer(Machines machines, RecoveryKeys keys, Founding founding, Op
   public Replies init(MachinePlan machine, String addressFields) {
     RemoteShell shell = machines.shell(machine.facts());
     shell.call("use_repository", keys.resticValues());
+    machines.report(machine.facts().target(), "reading " + keys.repository());
     List<Backup> candidates = newestOfEachSwarm(shell.call("list_swarm_backups").text("snapshots"), at);
     if (candidates.isEmpty()) {
       throw new CommandException(keys.repository() + " has no backup of a swarm" + at.map(time -> " up to " + time).orElse(""));

@@ -22,6 +22,8 @@ read_repository() {
 }
 
 list_swarm_backups() {
+  # Wrong keys of a bucket are retried too.
+  read_repository 30 cat config || exit 1
   read_repository 120 snapshots --json --tag swarm || exit 1
   reply snapshots "{\"all\": $(tr -d '\n' < $restore_file)}"
   rm -f $restore_file

@@ -18,8 +18,10 @@ import io.swarmd.store.image.NeededImage;
 import io.swarmd.store.stack.StoredStacks;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Describes how a volume or directory is protected. Pure. */
 final class DataProtections {
@@ -53,7 +55,9 @@ final class DataProtections {
         .flatMap(service -> NeededImage.of(service.getSpec(), true).stream())
         .flatMap(image -> backups.stream().filter(backup -> backup.getImage().getReference().equals(image.reference()))
             .map(backup -> ofImage(backup, image, isAdmin)))
-        .distinct().sorted(Comparator.comparing(DataProtection::getStack).thenComparing(DataProtection::getName)).toList();
+        .sorted(Comparator.comparing(DataProtection::getStack).thenComparing(DataProtection::getName))
+        .collect(Collectors.toMap(row -> row.toBuilder().clearStack().build(), row -> row, (first, _) -> first,
+            LinkedHashMap::new)).values().stream().toList();
   }
 
   private static DataProtection ofImage(ImageBackup backup, NeededImage image, boolean isAdmin) {

@@ -89,8 +89,8 @@ final class RunRequests {
     VolumeBackupState.Builder state = state(all, volume);
     if (state.hasRun()) {
       if (!preempts(run, state.getRun())) {
-        throw Refusal.failedPrecondition("volume " + volume + " is busy: " + VolumeBackup.status(state.build(), Instant.EPOCH)
-            + ": wait, or run \"swarmctl volume cancel " + volume + "\"");
+        throw Refusal.failedPrecondition(VolumeNames.describe(volume) + " is busy: "
+            + VolumeBackup.status(state.build(), Instant.EPOCH) + ": wait, or run \"swarmctl volume cancel " + volume + "\"");
       }
       Runs.abandon(state, VolumeBackup.CANCELLED, WireTime.instant(run.getBegan()));
     }

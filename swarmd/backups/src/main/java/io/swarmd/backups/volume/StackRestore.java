@@ -7,14 +7,12 @@ import io.swarmd.api.v1.RestoreStackResponse;
 import io.swarmd.api.v1.StackHistory;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.api.v1.VolumeBackupRequest;
-import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.backups.volume.BackupChoice.Repository;
 import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.model.backup.StackCopy;
 import io.swarmd.model.backup.StackSnapshots;
-import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.feature.Need;
 import io.swarmd.model.stack.StackRecord;
 import io.swarmd.model.time.WireTime;
@@ -89,7 +87,7 @@ record StackRestore(RestoreStackRequest request, DataRights rights) {
       throw Refusal.failedPrecondition(why);
     });
     if (request.getUndo()) {
-      return undo(run, tx);
+      return new StackUndo(request.getStack(), currentData(all), rights).begin(run, tx);
     }
     if (isCopy() && (!exists(all) || !StoredStacks.services(all, request.getCopyName()).isEmpty())) {
       throw Refusal.failedPrecondition(exists(all)
@@ -102,13 +100,14 @@ record StackRestore(RestoreStackRequest request, DataRights rights) {
     }
     if (choice.chosen().isEmpty()) {
       throw Refusal.failedPrecondition("stack " + request.getStack() + " has no backup"
-          + at().map(time -> " up to " + time).orElse("") + ": see \"swarmctl backup ls\"");
+          + at().map(time -> " up to " + time + ": \"swarmctl volume backups NAME\" lists the times")
+              .orElse(exists(all) ? ": see \"swarmctl backup ls\"" : " and no services: check its name"));
     }
     List<VolumeBackupRequest> requests =
         choice.chosen().keySet().stream().filter(data -> !choice.isWithinAnother(data)).map(this::requestFor).toList();
     requests.forEach(rights::requireFiles);
-    RestoreStackResponse.Builder response =
-        RestoreStackResponse.newBuilder().addAllRestores(choice.begin(requests, run, tx)).addAllWarnings(choice.warnings());
+    RestoreStackResponse.Builder response = RestoreStackResponse.newBuilder().addAllWarnings(choice.warnings())
+        .addAllWarnings(StackUndo.warningsBeforeRestore(requests, all)).addAllRestores(choice.begin(requests, run, tx));
     addRevision(response, all);
     return response.build();
   }
@@ -166,23 +165,5 @@ record StackRestore(RestoreStackRequest request, DataRights rights) {
     }
     return StackRecord.find(history, revision.getRollbackTo()).map(copied -> origin(copied, history))
         .orElse(revision.getRollbackTo());
-  }
-
-  private RestoreStackResponse undo(VolumeRun run, Transaction tx) {
-    Transaction all = Calls.unfiltered(tx);
-    List<VolumeBackupState> restored = currentData(all).stream().flatMap(data -> BackedUpVolumes.state(data, all).stream())
-        .filter(VolumeBackup::canUndo).toList();
-    VolumeRun last = restored.stream().map(VolumeBackupState::getLastRestore)
-        .max(Comparator.comparing(restore -> WireTime.instant(restore.getBegan())))
-        .filter(restore -> restore.getStep() == VolumeRun.Step.SWAP).orElseThrow(() -> Refusal.failedPrecondition("stack "
-            + request.getStack() + " has no restore to undo: replaced files are kept for a day"));
-    List<VolumeBackupRequest> requests = restored.stream().map(state -> Map.entry(state.getVolume(), state.getLastRestore()))
-        .filter(own -> own.getValue().getId().equals(last.getId()) && own.getValue().getError().isEmpty())
-        .map(own -> VolumeBackupRequest.newBuilder().setVolume(own.getKey()).build()).toList();
-    requests.forEach(rights::requireFiles);
-    RestoreStackResponse.Builder response = RestoreStackResponse.newBuilder();
-    requests.forEach(one -> response.addRestores(
-        JointRestores.describe(one.getVolume(), RestoreRequests.undo(one, JointRestores.joined(run, one, requests), tx), all)));
-    return response.build();
   }
 }

@@ -135,7 +135,11 @@ final class HomeConfirmation extends Reconciler<HomeConfirmation.Key> {
     }
     PinnedVolume volume = found.get();
     unconfirmed.add(key);
-    if (!queries.containsKey(key)) {
+    if (view.get(Table.NODE, volume.home().nodeId()).isEmpty() && !volume.data().obstacle().isEmpty()) {
+      // Nothing would ever update its advice, which may be to start or remove that node.
+      write(key, new Unit(key.homeId() + " " + key.volume(),
+          List.of(new Unit.Update<>(Table.RESOURCE, volume.with(blocked(volume, ""))))));
+    } else if (!queries.containsKey(key)) {
       ask(volume, view, now);
     } else if (!queries.get(key).call().isRunning()) {
       Map<String, NodeVolumes> responses = queries.remove(key).call().result().orElseThrow().fold(all -> all, _ -> Map.of());

@@ -85,6 +85,27 @@ class StackRestoresTest extends AdvisedSwarm {
   }
 
   @Test
+  void repeatedRestoreNamesTheOriginalFiles() {
+    assertThat(swarmctl("stack restore --force shop")).doesNotContain("restored already");
+
+    assertThat(swarmctl("stack restore --force shop")).contains("volume shop_data was restored already",
+        "swarmctl volume restore shop_data --undo --from " + steps(Step.SWAP).getFirst().getRun().getSpare()
+            .replace(MEDIA, VOLUME));
+  }
+
+  @Test
+  void undoDoesNotReverseAMove() {
+    swarmctl("stack restore --force shop");
+    advance(30);
+    swarmctl("node drain w1 --move-data");
+    swarmctl("node activate w1");
+
+    assertThatThrownBy(() -> swarmctl("stack restore --force --undo shop")).hasMessageContaining("shop_data has moved to");
+
+    assertThat(steps(Step.SWAP)).hasSize(2);
+  }
+
+  @Test
   void failedDownloadStopsAndReplacesNothing() {
     List<Task> before = liveTasks("db");
     backups.errorsByVolume().put(MEDIA, "no space left");

@@ -52,7 +52,7 @@ class BackupPowerCutsSoakTest {
     COPY("compgen -G '/var/lib/docker/swarmd-backups/*/contents/f*'"),
     PAUSE("grep -qs 1 /sys/fs/cgroup/system.slice/docker-*/cgroup.freeze"),
     UPLOAD("pgrep -f 'restic .*backup _dat[a]'"),
-    TIDY("pgrep -f 'restic .*forge[t]'");
+    TIDY("pgrep -f 'restic .*backup _dat[a]' && uploaded=1; [ $uploaded ] && pgrep -f 'restic .*snapshot[s]'");
 
     final String condition;
 

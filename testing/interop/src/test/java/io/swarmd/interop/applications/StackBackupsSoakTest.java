@@ -122,6 +122,29 @@ class StackBackupsSoakTest {
     }
   }
 
+  private static Database postgres(Site site, String moreLoad) {
+    return new Database(site.service("db"), moreLoad + "pgbench -n -R 50 -T 9999 -U notes notes",
+        "psql -U notes -Atc 'select count(*) from pgbench_history'", """
+            pg_amcheck -U notes --install-missing --heapallindexed notes && psql -U notes -Atc \
+            'select sum(abalance) = (select sum(delta) from pgbench_history) from pgbench_accounts' | grep -x t""");
+  }
+
+  /** Checkpoints recycle the log, and tables come and go, while it is copied. */
+  @Test
+  void largePostgresIsCopiedOnline(ApplicationSwarm swarm) throws IOException {
+    try (Site site = swarm.site(Application.DJANGO, "large-notes")) {
+      site.install();
+      exec(site.service("db"), "pgbench -i -q -s 10 -U notes notes").orFail();
+
+      restoreBackupsUnderLoad(site, site.service("db"), postgres(site, "while psql -U notes -c 'drop table if exists scratch' "
+          + "-c 'create table scratch as select generate_series(1, 9999)' -c checkpoint -c 'select pg_sleep(1)'; do :; done & "));
+
+      exec(site.service("db"), "grep 'LABEL: swarmd' /var/lib/postgresql/data/backup_label.old").orFail();
+      swarmctl.shows("stack", "backup", site.stack());
+      awaitOutput(site.service("db"), "psql -U notes -Atc 'select count(*) from pg_replication_slots' | grep -x 0");
+    }
+  }
+
   @Test
   void postgresWithAStrictHealthCheck(ApplicationSwarm swarm) throws IOException {
     try (Site site = swarm.site(Application.DJANGO, "saved-notes")) {
@@ -130,10 +153,7 @@ class StackBackupsSoakTest {
       site.install();
       exec(site.service("db"), "pgbench -i -q -U notes notes").orFail();
 
-      Database database = new Database(site.service("db"), "pgbench -n -R 50 -T 9999 -U notes notes",
-          "psql -U notes -Atc 'select count(*) from pgbench_history'", """
-              pg_amcheck -U notes --install-missing --heapallindexed notes && psql -U notes -Atc \
-              'select sum(abalance) = (select sum(delta) from pgbench_history) from pgbench_accounts' | grep -x t""");
+      Database database = postgres(site, "");
       restoreBackupsUnderLoad(site, site.service("db"), database);
       copyHasTheBackupAndItsOwnFiles(site, database);
       brokenFileFailsTheRestoreTest(site, database, "/var/lib/postgresql/data/global/pg_control");

@@ -13,10 +13,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Copies a directory or a file in passes, of which only the last needs the writers paused (docs/reference/volume-backups.md,
@@ -28,9 +34,21 @@ public final class FileCapture {
   /** Writes within one tick of a file system's clock get the same time. */
   private static final Duration CLOCK_TICK = Duration.ofSeconds(1);
   private static final long MAX_RESERVED_BYTES = 1L << 30;
+  private static final int MAX_ONLINE_ATTEMPTS = 20;
 
   /** @param settled whether any later write changes the entry */
   private record Copy(FileEntry entry, boolean settled, Map<String, String> attributes) {}
+
+  /** The result of an {@link #onlinePass}. */
+  public static final class OnlineCopy {
+    private final Predicate<String> paths;
+    private final List<FileEntry> entries;
+
+    private OnlineCopy(Predicate<String> paths, List<FileEntry> entries) {
+      this.paths = paths;
+      this.entries = entries;
+    }
+  }
 
   private final Path source;
   private final Path contents;
@@ -42,6 +60,7 @@ public final class FileCapture {
   private final Instant cleanAt;
   private final boolean hasReliableTimes;
   private List<FileEntry> entries = List.of();
+  private OnlineCopy kept = new OnlineCopy(_ -> false, List.of());
 
   /** @param workDirectory is created; the caller deletes it */
   public FileCapture(Path source, Path workDirectory) throws IOException {
@@ -66,6 +85,49 @@ public final class FileCapture {
     }
   }
 
+  /** Reads each file at these relative paths once, while the writers run. It repeats only what has vanished or was replaced. */
+  public OnlineCopy onlinePass(Predicate<String> paths, Cancellation cancellation) throws IOException {
+    Set<String> read = new HashSet<>();
+    String error = "";
+    for (int attempt = 0; attempt < MAX_ONLINE_ATTEMPTS; attempt++) {
+      FileListing listing = FileListing.of(source, errorFile);
+      error = listing.error();
+      for (FileEntry entry : outdated(listing)) {
+        cancellation.check();
+        try {
+          if (paths.test(entry.path()) && !(copies.containsKey(entry.key()) && read.contains(entry.key() + entry.path()))) {
+            copy(entry, false, cancellation);
+            read.add(entry.key() + entry.path());
+          }
+        } catch (IOException changedMeanwhile) {
+          error = String.valueOf(changedMeanwhile.getMessage());
+          copies.put(entry.key(), new Copy(entry, false, Map.of()));
+        }
+      }
+      if (error.isEmpty()) {
+        return new OnlineCopy(paths, listing.entries().stream().filter(entry -> paths.test(entry.path())).toList());
+      }
+    }
+    throw new IOException("not all files can be read: " + error);
+  }
+
+  /** Makes later passes leave those paths as they were copied. Call this at most once, directly after that pass. */
+  public void keep(OnlineCopy copied) throws IOException {
+    // Their inodes may be reused for files that later passes copy.
+    for (FileEntry entry : copied.entries) {
+      Copy copy = copies.remove(entry.key());
+      if (copy != null) {
+        copies.put(entry.kept().key(), copy);
+        if (!entry.isDirectory()) {
+          Files.move(contents.resolve(entry.key()), contents.resolve(entry.kept().key()));
+        }
+      } else if (!copies.containsKey(entry.kept().key())) {
+        throw new IOException(entry.path() + " has a hard link outside of the database");
+      }
+    }
+    kept = new OnlineCopy(copied.paths, copied.entries.stream().map(FileEntry::kept).toList());
+  }
+
   /** Copies the rest. Nothing may write to the source meanwhile. */
   public void lastPass(Cancellation cancellation) throws IOException {
     FileListing listing = FileListing.of(source, errorFile);
@@ -77,7 +139,11 @@ public final class FileCapture {
     } catch (UncheckedIOException failure) {
       throw failure.getCause();
     }
-    entries = listing.entries();
+    entries = Stream.concat(notKept(listing), kept.entries.stream()).toList();
+  }
+
+  private Stream<FileEntry> notKept(FileListing listing) {
+    return listing.entries().stream().filter(entry -> !kept.paths.test(entry.path()));
   }
 
   private void copyPaused(FileEntry entry, Cancellation cancellation) {
@@ -91,9 +157,10 @@ public final class FileCapture {
   /** Returns one entry for each inode whose copy may differ from it. */
   private List<FileEntry> outdated(FileListing listing) throws IOException {
     Map<String, FileEntry> byKey = new LinkedHashMap<>();
-    listing.entries().forEach(entry -> byKey.putIfAbsent(entry.key(), entry));
+    notKept(listing).forEach(entry -> byKey.putIfAbsent(entry.key(), entry));
+    Set<String> keptKeys = kept.entries.stream().map(FileEntry::key).collect(Collectors.toSet());
     for (String key : List.copyOf(copies.keySet())) {
-      if (!byKey.containsKey(key)) {
+      if (!byKey.containsKey(key) && !keptKeys.contains(key)) {
         copies.remove(key);
         Files.deleteIfExists(contents.resolve(key));
       }
@@ -156,16 +223,23 @@ public final class FileCapture {
   /** Creates the copy at a path that does not exist. Call this once, after the last pass. */
   public void build(Path target) throws IOException {
     RawPath root = RawPath.of(target);
-    for (FileEntry entry : entries) {
+    List<FileEntry> parentsFirst = entries.stream().sorted(Comparator.comparing(FileEntry::path)).toList();
+    Set<String> directories = new HashSet<>();
+    for (FileEntry entry : parentsFirst) {
+      // Kept entries are of an earlier listing, so a parent could be a link.
+      if (!entry.path().isEmpty() && !directories.contains(entry.parent())) {
+        throw new IOException("the directory of " + entry.path() + " was replaced during the copy");
+      }
       Path path = root.resolve(entry.path()).toPath();
       if (entry.isDirectory()) {
+        directories.add(entry.path());
         Files.createDirectory(path);
       } else {
         Files.createLink(path, contents.resolve(entry.key()));
       }
     }
     Directories.deleteTree(contents);
-    for (FileEntry entry : entries.reversed()) {
+    for (FileEntry entry : parentsFirst.reversed()) {
       FileMetadata.apply(root.resolve(entry.path()), entry, copies.get(entry.key()).attributes());
     }
   }

@@ -44,6 +44,15 @@ record FileEntry(char type, int mode, int user, int group, long size, String ino
     return type == 'p';
   }
 
+  String parent() {
+    return path.substring(0, Math.max(0, path.lastIndexOf('/')));
+  }
+
+  /** The same entry with a key that no file on the disk has. */
+  FileEntry kept() {
+    return new FileEntry(type, mode, user, group, size, "kept-" + inode, changed, modified, path);
+  }
+
   /** Inode numbers are reused, also for files of another type. */
   String key() {
     return type + inode;

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -114,15 +115,23 @@ final class LocalCopies {
 
   private void create(VolumeStepCall call, Cancellation cancellation) throws IOException {
     List<Part> parts = new ArrayList<>();
+    Map<Part, PostgresOnlineCopy> databases = new HashMap<>();
     try {
       parts.add(begin(call));
       call.getTogetherList().stream().filter(other -> !copies.containsKey(Key.of(other)))
           .forEach(other -> tryBegin(other, cancellation).ifPresent(parts::add));
-      Instant moment = pauseFor(parts).run(cancellation);
       for (Part part : parts) {
-        finish(part, moment);
+        PostgresOnlineCopy.of(engine, part.files(), part.capture(), cancellation).ifPresent(copy -> databases.put(part, copy));
+      }
+      Instant moment = pauseFor(parts).run(cancellation);
+      for (PostgresOnlineCopy database : databases.values()) {
+        database.requireWholeLog(cancellation);
+      }
+      for (Part part : parts) {
+        finish(part, moment, Optional.ofNullable(databases.get(part)));
       }
     } finally {
+      databases.values().forEach(PostgresOnlineCopy::close);
       parts.stream().filter(part -> !copies.containsKey(Key.of(part.call()))).forEach(part -> delete(part.directory()));
     }
   }
@@ -156,10 +165,13 @@ final class LocalCopies {
         BackupLabels.maxDowntime(strictest.getRun().getPlan()), VolumeBackup.downtimeExceeded(strictest.getRun()));
   }
 
-  private void finish(Part part, Instant moment) throws IOException {
+  private void finish(Part part, Instant moment, Optional<PostgresOnlineCopy> database) throws IOException {
     source.files(part.call());
     Path data = part.directory().resolve(EngineVolumes.DATA);
     part.capture().build(part.capture().isFile() ? Files.createDirectory(data).resolve(DataFiles.SINGLE_FILE) : data);
+    if (database.isPresent()) {
+      database.get().addLabel(data);
+    }
     Key key = Key.of(part.call());
     copies.put(key, new Copy(part.directory(), moment, moves.stamps().read(key.volume())));
     copies.keySet().stream().filter(other -> other.volume().equals(key.volume()) && !other.equals(key)).forEach(this::discard);

@@ -8,9 +8,11 @@ import io.swarmd.api.Mount;
 import io.swarmd.api.Task;
 import io.swarmd.model.service.ServiceOption;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -23,7 +25,7 @@ import java.util.stream.Stream;
  * holds a process ID, which means nothing in another container. Calls block.
  */
 public record PostgresServers(Engine engine) {
-  private static final String LOCK_FILE = "postmaster.pid";
+  static final String LOCK_FILE = "postmaster.pid";
   private static final int MAX_LOCK_BYTES = 8192;
 
   /** Such as {@code 18/docker/postmaster.pid}. */
@@ -52,16 +54,29 @@ public record PostgresServers(Engine engine) {
 
   /** Whether a server on these files accepts no connections yet. It listens during its recovery, which may still fail. */
   static boolean isRecovering(Path data) throws IOException {
-    try (Stream<Path> locks = Files.find(data, MAX_DATA_DEPTH, (file, kind) -> file.endsWith(LOCK_FILE) && kind.isRegularFile()
-        && kind.size() < MAX_LOCK_BYTES)) {
-      for (Path lock : locks.toList()) {
-        if (Files.readAllLines(lock, StandardCharsets.ISO_8859_1).stream().anyMatch(line -> line.strip().equals("starting"))) {
+    try {
+      for (Path lock : lockFiles(data)) {
+        if (readLock(lock).stream().anyMatch(line -> line.strip().equals("starting"))) {
           return true;
         }
       }
       return false;
     } catch (NoSuchFileException | UncheckedIOException changing) {
       return true;
+    }
+  }
+
+  /** One in the data directory of each server that runs, or that has crashed. */
+  static List<Path> lockFiles(Path data) throws IOException {
+    try (Stream<Path> locks =
+        Files.find(data, MAX_DATA_DEPTH, (file, kind) -> file.endsWith(LOCK_FILE) && kind.isRegularFile())) {
+      return locks.toList();
+    }
+  }
+
+  static List<String> readLock(Path lock) throws IOException {
+    try (InputStream text = Files.newInputStream(lock, LinkOption.NOFOLLOW_LINKS)) {
+      return new String(text.readNBytes(MAX_LOCK_BYTES), StandardCharsets.UTF_8).lines().toList();
     }
   }
 

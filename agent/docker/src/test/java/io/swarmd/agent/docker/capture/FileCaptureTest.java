@@ -82,6 +82,35 @@ class FileCaptureTest {
     assertThat(Long.parseLong(shell(copy, "du -k sparse | cut -f1").strip())).isLessThan(64);
   }
 
+  private FileCapture withDatabaseKept() throws IOException {
+    FileCapture capture = copiedOnce();
+    capture.keep(capture.onlinePass(path -> path.equals("db") || path.startsWith("db/table"), cancellation));
+    return capture;
+  }
+
+  @Test
+  void keptFilesStayAsTheyWereCopiedOnline() throws IOException {
+    shell(source, "mkdir db; echo one | tee db/table1 db/table2 db/log");
+    FileCapture capture = withDatabaseKept();
+
+    shell(source, "echo two | tee db/table1 db/table3 db/log; mv db/table2 db/log2; echo two > db/log2");
+    capture.livePass(cancellation);
+
+    assertThat(shell(finish(capture), "grep -r . db | sort").lines())
+        .containsExactly("db/log2:two", "db/log:two", "db/table1:one", "db/table2:one");
+  }
+
+  @Test
+  void nothingIsWrittenThroughAKeptLink() throws IOException {
+    shell(source, "mkdir ../outside; ln -s " + root.resolve("outside") + " db");
+    FileCapture capture = withDatabaseKept();
+
+    shell(source, "rm db; mkdir db; echo one > db/log");
+
+    assertThatThrownBy(() -> finish(capture)).hasMessage("the directory of db/log was replaced during the copy");
+    assertThat(root.resolve("outside")).isEmptyDirectory();
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"echo ONE > a/file", "echo more >> a/file", "truncate -s 1 a/file", "rm -r a", "chmod 600 a/file",
       "mv a c; mv b a", "rm -r a; echo file > a", "rm b/file; mkdir b/file; echo new > b/file/new", "ln a/file b/other",
