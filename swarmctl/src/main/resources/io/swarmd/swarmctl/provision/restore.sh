@@ -14,7 +14,7 @@ read_repository() {
   if [ $status != 0 ]; then
     echo "cannot read ${repository[0]}:"
     [ $status != 124 ] || echo "no response within $1 s"
-    tail -n 3 $restore_file.errors
+    tail -n 6 $restore_file.errors
     rm -f $restore_file
   fi
   rm -f $restore_file.errors
@@ -23,7 +23,7 @@ read_repository() {
 
 list_swarm_backups() {
   # Wrong keys of a bucket are retried too.
-  read_repository 30 cat config || exit 1
+  read_repository 40 cat config || exit 1
   read_repository 120 snapshots --json --tag swarm || exit 1
   reply snapshots "{\"all\": $(tr -d '\n' < $restore_file)}"
   rm -f $restore_file

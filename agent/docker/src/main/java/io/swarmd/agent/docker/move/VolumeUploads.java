@@ -14,6 +14,7 @@ import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.digest.Sha256;
 import io.swarmd.model.schedule.ExecJob;
+import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.restic.Restic;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -118,7 +119,7 @@ final class VolumeUploads {
     } else {
       saveFiles(call, restic, snapshot);
     }
-    log.info("volume {} is backed up to {}", name, plan.getTarget());
+    log.info("{} is backed up to {}", VolumeNames.describe(name), plan.getTarget());
   }
 
   private void saveCopy(VolumeStepCall call, Restic restic) throws IOException {
