@@ -88,7 +88,7 @@ public final class ClusterRestore {
       return "has an unfinished restore: repeat it " + (machine.isUnfinishedFounder(Founding.DRILL) ? "with " : "without ")
           + DRILL.name();
     }
-    return "is in a swarm, and has no unfinished restore: use a new machine. If this is the restored swarm, see 'swarmctl status'";
+    return "is in a swarm, and has no unfinished restore: use a new machine. If it is the restored one, see 'swarmctl status'";
   }
 
   /** An older daemon would ignore the backup, and create an empty swarm. */
