@@ -50,7 +50,8 @@ final class ResponseCheck {
       Optional<DeployFailure> failure = findFailure(check, pass, step, tasks);
       if (failure.isPresent()) {
         DeployFailure.Builder found = failure.get().toBuilder().setResponse(check.last().map(Finding::body).orElse(""));
-        check.last().map(Finding::missingPort).filter(version.declaredPorts()::contains).ifPresent(found::setDeclaredPort);
+        check.last().map(Finding::missingPort).filter(port -> version.declaredPorts().contains(port))
+            .ifPresent(found::setDeclaredPort);
         return Optional.of((found.getService().equals(step.getName()) ? found.setTaskId(task.getId()) : found).build());
       }
       check.probe(() -> context.probes().probe(task, requests), expected, pass.now()).ifPresent(context.wakeAt());
