@@ -48,7 +48,7 @@ class BackupPowerCutsSoakTest {
 
   /** Each has a shell condition that holds on the server during the step. */
   enum BackupStep {
-    CHECK("pgrep -x restic"),
+    CHECK("pgrep -f 'restic .*list key[s]'"),
     COPY("compgen -G '/var/lib/docker/swarmd-backups/*/contents/f*'"),
     PAUSE("grep -qs 1 /sys/fs/cgroup/system.slice/docker-*/cgroup.freeze"),
     UPLOAD("pgrep -f 'restic .*backup _dat[a]'"),
@@ -84,6 +84,8 @@ class BackupPowerCutsSoakTest {
     type("cat > compose.yaml << 'END'\n" + COMPOSE + "END\nswarmctl stack deploy --wait shop");
     awaitOutput(IN_DATABASE + "env PGPASSWORD=example psql -h localhost -U shop -c 'create table kept (id int primary key)'");
     type("swarmctl backup target add attic node:m1:/srv/attic; swarmctl backup enable --tests never");
+    // Until all data has a backup, a restore would not wait for the runs of the rest.
+    type("swarmctl stack backup shop");
   }
 
   @AfterAll
