@@ -205,6 +205,7 @@ class ImageCopiesTest extends AdvisedSwarm {
     swarmctl("network create --name front --driver overlay");
     create("site", "--network front --label swarmd.route=site.test:80");
 
-    assertThat(swarmctl("status")).contains("If manager-2 fails:\n  all routes fail", "data to restore from a backup: " + VOLUME);
+    assertThat(swarmctl("status")).contains("If manager-2 fails:\n  all routes fail",
+        "data to restore from a backup, at most an hour old: " + VOLUME);
   }
 }
