@@ -93,6 +93,7 @@ class AuthorizationWalkTest {
       Map.entry("swarmd.v1.LocalVolumes", Access.MANAGERS),
       Map.entry("swarmd.v1.VolumeHomes", Access.MANAGERS),
       Map.entry("swarmd.v1.VolumeBackups", Access.MANAGERS),
+      Map.entry("swarmd.v1.StackBackups", Access.MANAGERS),
       Map.entry("swarmd.v1.BackupTargets", Access.MANAGERS),
       Map.entry("swarmd.v1.Routes", Access.MANAGERS),
       Map.entry("swarmd.v1.Statuses", Access.MANAGERS),
