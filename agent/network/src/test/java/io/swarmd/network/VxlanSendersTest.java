@@ -145,6 +145,9 @@ class VxlanSendersTest extends OverlayMachines {
     machines.plugIn(node, "docker2", "docker", "docker0", gateway);
     node.set("ipv4/ip_forward", "1");
     node.filter("table ip nat { chain leaving { type nat hook postrouting priority 100; masquerade; }; }\n");
+    // On some kernels, NAT spoils the outer checksum of a packet whose inner one is still to be computed. Zero means none.
+    node.filter("table ip plain { chain leaving { type filter hook postrouting priority 200; "
+        + "ct status snat udp dport 4789 udp checksum set 0; }; }\n");
     IpAddress source = address("198.51.100.3");
     NetworkNamespace container = machines.plugIn(3, "docker", source);
     routeThrough(container, "eth0", gateway);
