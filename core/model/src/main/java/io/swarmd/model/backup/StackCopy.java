@@ -42,7 +42,7 @@ public record StackCopy(String original, String name) {
     return VolumeNames.isDirectory(home) ? name + ":" + DIRECTORY + name + VolumeNames.source(home) : renamed(home);
   }
 
-  /** Its subnets are assigned anew. */
+  /** The copy gets its own subnets. */
   public NetworkSpec network(NetworkSpec spec) {
     NetworkSpec.Builder copy = spec.toBuilder().clearIpam();
     copy.getAnnotationsBuilder().setName(renamed(spec.getAnnotations().getName())).putLabels(Stack.LABEL, name)
