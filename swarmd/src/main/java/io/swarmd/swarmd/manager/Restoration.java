@@ -11,6 +11,7 @@ import io.swarmd.identity.certificate.NodeCredentials;
 import io.swarmd.identity.certificate.NodeSubject;
 import io.swarmd.identity.certificate.RootCertificates;
 import io.swarmd.identity.file.CertificateFiles;
+import io.swarmd.identity.file.ImportMarker;
 import io.swarmd.identity.file.StateDirectory;
 import io.swarmd.identity.lock.KeyLock;
 import io.swarmd.model.backup.RestoredRecords;
@@ -47,11 +48,14 @@ public record Restoration(ImportedCluster origin, String address) {
 
   private static final Logger log = LoggerFactory.getLogger(Restoration.class);
   private static final String CERTIFICATES = "certificates";
+  /** The Docker API saves the requested addresses before the node starts. */
+  private static final String ADDRESS_FILES = "engine-api.";
   /** Files that must not be in the directory; certificates may be, if the backup cannot provide them. */
-  private static final Predicate<String> USED = name -> !Set.of("swarmd.lock", "backups", CERTIFICATES).contains(name);
+  private static final Predicate<String> USED = name ->
+      !Set.of("swarmd.lock", "backups", CERTIFICATES).contains(name) && !name.contains(ADDRESS_FILES);
 
   /**
-   * Reads the cluster, then fills the directory. The certificates are written last; without them nothing starts from it.
+   * Reads the cluster, then fills the directory. After a crash nothing starts from it, and the call can be repeated.
    *
    * @throws InvalidOption with one line, when the directory is not empty or the cluster cannot be used; nothing is written then
    */
@@ -63,7 +67,8 @@ public record Restoration(ImportedCluster origin, String address) {
         .orElseThrow(() -> new InvalidOption(origin.flag() + ": " + origin + " holds no cluster"));
     SecureRandom random = new SecureRandom();
     NodeCredentials self = credentials(directory, cluster, random, now);
-    boolean prepared = directory.certificates().hasNode();
+    ImportMarker marker = new ImportMarker(directory.path());
+    marker.create(directory.certificates().hasNode());
     try {
       KeyRing ring = KeyRing.create();
       layOut(directory, contents, self, ring, random);
@@ -73,13 +78,10 @@ public record Restoration(ImportedCluster origin, String address) {
       ManagerData.in(directory).keyRing().save(ring);
     } catch (RuntimeException failure) {
       // Remaining files would block the next try.
-      if (prepared) {
-        ManagerData.in(directory).eraseLog();
-      } else {
-        directory.erase();
-      }
+      marker.rollBack();
       throw failure;
     }
+    marker.delete();
     BackupManifest manifest = contents.manifest();
     log.info("restored cluster {} as of {} from {}: {} objects, version {}; this manager is node {}",
         cluster.getId(), Instant.ofEpochSecond(manifest.getTakenAt().getSeconds()), origin, manifest.getObjects(),
@@ -87,11 +89,12 @@ public record Restoration(ImportedCluster origin, String address) {
   }
 
   /**
-   * Refuses a directory that has a node's data; called before anything else is checked.
+   * Refuses a directory that has a node's data; called before anything else is checked. Rolls back an interrupted import.
    *
    * @throws InvalidOption with one line
    */
   public static void requireUnused(ImportedCluster origin, Path directory) {
+    new ImportMarker(directory).rollBack();
     refuseUsed(origin, directory, USED);
   }
 

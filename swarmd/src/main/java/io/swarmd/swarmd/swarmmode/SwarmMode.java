@@ -8,6 +8,7 @@ import io.swarmd.dockerapi.swarm.NodeLife;
 import io.swarmd.dockerapi.swarm.SwarmRefusal;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.file.DirectoryState;
+import io.swarmd.identity.file.ImportMarker;
 import io.swarmd.identity.file.StateDirectory;
 import io.swarmd.identity.file.StoredNode;
 import io.swarmd.identity.lock.LockedException;
@@ -25,6 +26,7 @@ import io.swarmd.swarmd.swarmmode.LocalNodeState.Inactive;
 import io.swarmd.swarmd.swarmmode.LocalNodeState.Locked;
 import io.swarmd.swarmd.swarmmode.LocalNodeState.Running;
 import io.swarmd.swarmd.swarmmode.LocalNodeState.Starting;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -78,6 +80,8 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
     Options options = swarm.arguments.with(flags);
     DirectoryState found;
     try (StateDirectory files = StateDirectory.open(directory)) {
+      // No client has been told that the node exists. It repeats its request.
+      new ImportMarker(directory).rollBack();
       found = DirectoryState.of(directory);
       if (found instanceof DirectoryState.Member && isLocked(files, options)) {
         swarm.state = new Locked(flags);
@@ -273,6 +277,9 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
   private Running enter(List<String> flags, ClientTimeout timeout) {
     boolean isFirst = DirectoryState.of(directory) instanceof DirectoryState.Empty(boolean hasRoots) && !hasRoots;
     Set<Path> before = isFirst ? entries() : Set.of();
+    if (isFirst) {
+      rememberBeforeFirstStart();
+    }
     NodeStart<Running> start = begin(flags);
     CompletableFuture<Running> entered = whenStarted(start, Running::awaitReady);
     try {
@@ -287,6 +294,15 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
         restorePrevious(isFirst, before, refused.getMessage());
       }
       throw refused;
+    }
+  }
+
+  /** A node whose first start is cut off must come back with the addresses that the client chose. */
+  private void rememberBeforeFirstStart() {
+    try {
+      addresses.remember();
+    } catch (UncheckedIOException unwritable) {
+      log.debug("cannot save the addresses; the start reports the cause", unwritable);
     }
   }
 

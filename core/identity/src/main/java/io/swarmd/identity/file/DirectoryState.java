@@ -42,6 +42,9 @@ public sealed interface DirectoryState {
   /** The state of the directory that contains these certificates. */
   static DirectoryState of(CertificateFiles files) {
     Path directory = files.stateDirectory();
+    if (new ImportMarker(directory).exists()) {
+      return new Damaged("the import of a swarm into " + directory + " was interrupted: repeat it with --restore or --take-over");
+    }
     Optional<String> missing = files.missingFile();
     if (missing.isEmpty()) {
       return new Member();
