@@ -36,6 +36,8 @@ public final class FileCapture {
   private static final long MAX_RESERVED_BYTES = 1L << 30;
   private static final int MAX_ONLINE_ATTEMPTS = 20;
 
+  private enum Pass { LIVE, ONLINE, PAUSED }
+
   /** @param settled whether any later write changes the entry */
   private record Copy(FileEntry entry, boolean settled, Map<String, String> attributes) {}
 
@@ -77,12 +79,14 @@ public final class FileCapture {
     for (FileEntry entry : outdated(FileListing.of(source, errorFile))) {
       cancellation.check();
       try {
-        copy(entry, true, cancellation);
+        copy(entry, Pass.LIVE, cancellation);
       } catch (IOException changedMeanwhile) {
         copies.put(entry.key(), new Copy(entry, false, Map.of()));
         requireRoom(0);
       }
     }
+    // To pause and unpause a container, the Engine syncs files. That must not wait for this copy.
+    SystemCalls.syncFileSystem(contents.toString());
   }
 
   /** Reads each file at these relative paths once, while the writers run. It repeats only what has vanished or was replaced. */
@@ -96,7 +100,7 @@ public final class FileCapture {
         cancellation.check();
         try {
           if (paths.test(entry.path()) && !(copies.containsKey(entry.key()) && read.contains(entry.key() + entry.path()))) {
-            copy(entry, false, cancellation);
+            copy(entry, Pass.ONLINE, cancellation);
             read.add(entry.key() + entry.path());
           }
         } catch (IOException changedMeanwhile) {
@@ -148,7 +152,7 @@ public final class FileCapture {
 
   private void copyPaused(FileEntry entry, Cancellation cancellation) {
     try {
-      copy(entry, false, cancellation);
+      copy(entry, Pass.PAUSED, cancellation);
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
@@ -191,16 +195,16 @@ public final class FileCapture {
     }
   }
 
-  private void copy(FileEntry entry, boolean isLive, Cancellation cancellation) throws IOException {
+  private void copy(FileEntry entry, Pass pass, Cancellation cancellation) throws IOException {
     RawPath path = RawPath.of(source).resolve(entry.path());
     boolean settled = entry.changed().isBefore(cleanAt.minus(CLOCK_TICK));
     if (entry.isRegularFile()) {
       try (FileChannel file = SourceFiles.open(path, entry)) {
-        if (isLive && !settled && hasRested(entry)) {
+        if (pass == Pass.LIVE && !settled && hasRested(entry)) {
           file.force(false);
           settled = true;
         }
-        FileContents.update(file, contents.resolve(entry.key()), cancellation);
+        FileContents.update(file, contents.resolve(entry.key()), pass == Pass.PAUSED, cancellation);
       }
     } else {
       settled = hasRested(entry);

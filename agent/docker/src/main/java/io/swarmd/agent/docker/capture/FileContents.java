@@ -17,22 +17,33 @@ final class FileContents {
 
   private static final int MAX_CHUNK_BYTES = 256 << 10;
   private static final int BLOCK_BYTES = 4 << 10;
+  /** While the kernel writes back gigabytes, each sync of a database on the same disk takes seconds. */
+  private static final int MAX_UNSYNCED_BYTES = 16 << 20;
 
   private FileContents() {}
 
-  /** Reads as far as the source reaches at first, so it ends although the source grows. */
-  static void update(FileChannel source, Path copy, Cancellation cancellation) throws IOException {
+  /**
+   * Reads as far as the source reaches at first, so it ends although the source grows.
+   *
+   * @param isPaused whether the writers wait, so that nothing is synced
+   */
+  static void update(FileChannel source, Path copy, boolean isPaused, Cancellation cancellation) throws IOException {
     try (FileChannel target = FileChannel.open(copy, CREATE, READ, WRITE, NOFOLLOW_LINKS); Arena arena = Arena.ofConfined()) {
       long size = source.size();
       resize(target, size);
       int chunk = (int) Math.min(size, MAX_CHUNK_BYTES);
       ByteBuffer wanted = arena.allocate(chunk).asByteBuffer();
       ByteBuffer present = arena.allocate(chunk).asByteBuffer();
+      long unsyncedBytes = 0;
       for (long position = 0; position < size; position += chunk) {
         cancellation.check();
         read(source, wanted.clear().limit((int) Math.min(chunk, size - position)), position);
         read(target, present.clear().limit(wanted.limit()), position);
-        writeDifferences(wanted, present, target, position);
+        unsyncedBytes += writeDifferences(wanted, present, target, position);
+        if (unsyncedBytes >= MAX_UNSYNCED_BYTES && !isPaused) {
+          target.force(false);
+          unsyncedBytes = 0;
+        }
       }
     }
   }
@@ -52,8 +63,10 @@ final class FileContents {
     buffer.flip();
   }
 
-  private static void writeDifferences(ByteBuffer wanted, ByteBuffer present, FileChannel target, long position)
+  /** Returns the number of bytes written. */
+  private static int writeDifferences(ByteBuffer wanted, ByteBuffer present, FileChannel target, long position)
       throws IOException {
+    int written = 0;
     int start = 0;
     while (start < wanted.limit()) {
       int end = start;
@@ -61,10 +74,11 @@ final class FileContents {
         end = Math.min(end + BLOCK_BYTES, wanted.limit());
       }
       for (ByteBuffer changed = wanted.slice(start, end - start); changed.hasRemaining(); ) {
-        target.write(changed, position + start + changed.position());
+        written += target.write(changed, position + start + changed.position());
       }
       start = end + BLOCK_BYTES;
     }
+    return written;
   }
 
   private static ByteBuffer block(ByteBuffer buffer, int offset) {

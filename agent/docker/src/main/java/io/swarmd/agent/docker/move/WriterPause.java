@@ -80,6 +80,7 @@ record WriterPause(Engine engine, PausedContainers containers, Map<DataFiles, Fi
   private Optional<Instant> copyWhilePaused() throws IOException {
     List<String> running = writers().stream().filter(use -> !use.isPaused()).map(Use::containerId).distinct().toList();
     long began = System.nanoTime();
+    Duration copying = Duration.ZERO;
     try {
       containers.pause(running);
       List<Use> paused = writers();
@@ -88,11 +89,13 @@ record WriterPause(Engine engine, PausedContainers containers, Map<DataFiles, Fi
       }
       Instant moment = Instant.now();
       lastPassWithinLimit();
+      copying = Duration.between(moment, Instant.now());
       List<Use> after = writers();
       return Optional.of(moment).filter(_ -> after.stream().allMatch(Use::isPaused) && after.size() == paused.size());
     } finally {
       containers.unpause();
-      log.info("a backup paused {} containers for {} ms", running.size(), (System.nanoTime() - began) / 1_000_000);
+      log.info("a backup paused {} containers for {} ms; its last pass took {} ms", running.size(),
+          (System.nanoTime() - began) / 1_000_000, copying.toMillis());
     }
   }
 
