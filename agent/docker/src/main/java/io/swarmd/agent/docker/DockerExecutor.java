@@ -258,8 +258,7 @@ public final class DockerExecutor implements TaskExecutor {
    * @param records a lasting directory for the node's records of copies
    */
   public DockerExecutor movingVolumes(Path records) {
-    context.disks().ifPresent(context.moves()::setDisks);
-    context.moves().open(records);
+    context.moves().open(records, context.disks());
     return this;
   }
 

@@ -305,7 +305,7 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
   private VolumeStepAnswer stepAfterRestart(VolumeRun run) {
     try (var engine = new io.swarmd.agent.docker.engine.Engine(ENGINES.get("b").address());
         VolumeMoves moves = new VolumeMoves(engine)) {
-      moves.open(records("b"));
+      moves.open(records("b"), Optional.empty());
       VolumeSteps steps = new VolumeSteps(engine, moves, Optional.empty(), null, Optional.empty());
       VolumeStepCall step = VolumeStepCall.newBuilder().setVolume(volume).setRun(run).build();
       return await().atMost(RealEngine.TIMEOUT).until(() -> steps.handle(step), VolumeStepAnswer::getDone);
@@ -406,7 +406,7 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
     try (var engine = new io.swarmd.agent.docker.engine.Engine(ENGINES.get("a").address());
         VolumeMoves afterADay = new VolumeMoves(engine, java.time.Duration.ofMillis(50))) {
       afterADay.setRemoteVolumes(this);
-      afterADay.open(records("a"));
+      afterADay.open(records("a"), Optional.empty());
       await().atMost(RealEngine.TIMEOUT).until(() -> questions.get() > 1);
       assertThat(in("a", LIST)).isEqualTo(before);
       storedElsewhere = true;

@@ -22,11 +22,16 @@ public final class Directories {
   /** Deletes a file, or a directory with its contents, if it exists. Does not follow symlinks. */
   public static void deleteTree(Path root) throws IOException {
     if (Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) {
-      for (Path child : children(root)) {
-        deleteTree(child);
-      }
+      deleteContents(root);
     }
     Files.deleteIfExists(root);
+  }
+
+  /** Keeps the directory itself, which may be a mount point. */
+  public static void deleteContents(Path directory) throws IOException {
+    for (Path child : children(directory)) {
+      deleteTree(child);
+    }
   }
 
   /** Syncs the directory's entries to disk. */

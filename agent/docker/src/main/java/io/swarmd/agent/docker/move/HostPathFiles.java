@@ -66,9 +66,7 @@ record HostPathFiles(Path path, Path lock) {
 
   private void clear(Path directory) throws IOException {
     awaitEarlierCopy();
-    for (Path child : Directories.children(directory)) {
-      Directories.deleteTree(child);
-    }
+    Directories.deleteContents(directory);
   }
 
   private void awaitEarlierCopy() throws IOException {

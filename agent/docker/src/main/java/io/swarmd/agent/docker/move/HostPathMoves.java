@@ -94,7 +94,7 @@ record HostPathMoves(Engine engine, HostPathRestores restores, CopiedPaths copie
     Path directory = isFile ? path.resolveSibling(".swarmd-incoming-" + path.getFileName()) : path;
     try {
       clear(path, wasDirectory && !isFile);
-      clear(Files.createDirectories(directory), true);
+      Directories.deleteContents(Files.createDirectories(directory));
       unpack(directory, isFile, archive, sent);
       if (isFile) {
         Files.move(Directories.children(directory).getFirst(), path);
@@ -125,8 +125,10 @@ record HostPathMoves(Engine engine, HostPathRestores restores, CopiedPaths copie
 
   /** @param keepDirectory true for a directory that may be a mount point */
   private static void clear(Path path, boolean keepDirectory) throws IOException {
-    for (Path entry : keepDirectory ? Directories.children(path) : List.of(path)) {
-      Directories.deleteTree(entry);
+    if (keepDirectory) {
+      Directories.deleteContents(path);
+    } else {
+      Directories.deleteTree(path);
     }
   }
 }

@@ -72,15 +72,12 @@ public final class VolumeMoves implements AutoCloseable {
   }
 
   /** Reads the records. No volume moves without them, nor with an Engine of another machine. */
-  public void open(Path directory) {
+  public void open(Path directory, Optional<MountedDisks> mountedDisks) {
+    disks = mountedDisks;
     if (engine.isOnThisMachine()) {
       records = Optional.of(new VolumeRecords(directory));
       records().all().forEach(this::deleteLater);
     }
-  }
-
-  public void setDisks(MountedDisks given) {
-    disks = Optional.of(given);
   }
 
   public void setRemoteVolumes(RemoteVolumes given) {
