@@ -143,9 +143,27 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
     return true;
   }
 
-  /** Waits until the repository can be written. Call this before {@link #save}, which cannot retry. */
-  public void prepare() throws IOException {
+  /** Waits until the repository can be written. */
+  public void awaitUnlocked() throws IOException {
     run("list", "keys");
+  }
+
+  /** Work that runs restic, and can be repeated from its start. */
+  @FunctionalInterface
+  public interface Work<T> {
+
+    T run() throws IOException;
+  }
+
+  /**
+   * For work that opens a stream and calls {@link #save}, which cannot read it twice. Waits until the repository can be written,
+   * and repeats the work if another restic has locked it in between.
+   */
+  public <T> T whenUnlocked(Work<T> work) throws IOException {
+    return retryWhileLocked(() -> {
+      awaitUnlocked();
+      return work.run();
+    });
   }
 
   /**
@@ -230,13 +248,19 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
   }
 
   private void run(List<String> launcher, Path directory, OutputStream output, List<String> arguments) throws IOException {
+    retryWhileLocked(() -> {
+      ProcessBuilder builder = builder(arguments).directory(directory.toFile());
+      builder.command().addAll(0, launcher);
+      new ResticProcess(this, builder).run(Optional.empty(), output);
+      return output;
+    });
+  }
+
+  private <T> T retryWhileLocked(Work<T> work) throws IOException {
     long start = System.nanoTime();
     for (boolean first = true; ; first = false) {
       try {
-        ProcessBuilder builder = builder(arguments).directory(directory.toFile());
-        builder.command().addAll(0, launcher);
-        new ResticProcess(this, builder).run(Optional.empty(), output);
-        return;
+        return work.run();
       } catch (Failure failure) {
         if (failure.reason() != Reason.LOCKED || (!first && System.nanoTime() - start >= idleTimeout.dividedBy(2).toNanos())) {
           throw failure;

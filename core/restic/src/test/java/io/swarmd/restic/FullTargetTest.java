@@ -47,7 +47,7 @@ class FullTargetTest {
     restic.run("init");
     isFull = true;
 
-    assertThatThrownBy(restic::prepare).hasMessage("target offsite: /srv: No space left on device")
+    assertThatThrownBy(restic::awaitUnlocked).hasMessage("target offsite: /srv: No space left on device")
         .cause().hasMessageStartingWith("target offsite is full: ");
   }
 

@@ -2,6 +2,7 @@ package io.swarmd.restic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.BackupTarget;
@@ -54,6 +55,33 @@ class ResticTest {
         .hasMessage("target offsite: the repository at " + directory + " has another password")
         .isInstanceOfSatisfying(Restic.Failure.class,
             failure -> assertThat(failure.reason()).isEqualTo(Restic.Reason.WRONG_PASSWORD));
+  }
+
+  @Test
+  @Tag("longer")
+  void streamIsOpenedAgainIfAnotherResticLocksTheRepositoryFirst(@TempDir Path directory) throws IOException {
+    Restic restic = new Restic(at(directory.toString()), Restic.Directories.NONE);
+    restic.run("init");
+    // It holds an exclusive lock while it waits for the new password.
+    ProcessBuilder passwd = new ProcessBuilder("restic", "--no-cache", "--repo", directory.toString(), "key", "passwd");
+    passwd.environment().put("RESTIC_PASSWORD", restic.target().getPassword());
+    AtomicInteger attempts = new AtomicInteger();
+
+    String snapshot = restic.whenUnlocked(() -> {
+      if (attempts.incrementAndGet() > 1) {
+        return restic.save("dump", into -> into.write('x'));
+      }
+      Process other = passwd.start();
+      try {
+        await().atMost(Duration.ofMinutes(1)).until(() -> directory.resolve("locks").toFile().list().length > 0);
+        return restic.save("dump", into -> into.write(new byte[1 << 20]));
+      } finally {
+        other.destroyForcibly().onExit().join();
+      }
+    });
+
+    assertThat(attempts).hasValue(2);
+    assertThat(restic.run("dump", snapshot, "dump")).isEqualTo("x");
   }
 
   @Test

@@ -50,9 +50,6 @@ public record Restoration(ImportedCluster origin, String address) {
   private static final String CERTIFICATES = "certificates";
   /** The Docker API saves the requested addresses before the node starts. */
   private static final String ADDRESS_FILES = "engine-api.";
-  /** Files that must not be in the directory; certificates may be, if the backup cannot provide them. */
-  private static final Predicate<String> USED = name ->
-      !Set.of("swarmd.lock", "backups", CERTIFICATES).contains(name) && !name.contains(ADDRESS_FILES);
 
   /**
    * Reads the cluster, then fills the directory. After a crash nothing starts from it, and the call can be repeated.
@@ -95,7 +92,12 @@ public record Restoration(ImportedCluster origin, String address) {
    */
   public static void requireUnused(ImportedCluster origin, Path directory) {
     new ImportMarker(directory).rollBack();
-    refuseUsed(origin, directory, USED);
+    refuseUsed(origin, directory, Restoration::isOfNode);
+  }
+
+  /** Whether a file must not be in the directory. Certificates may be, if the backup cannot provide them. */
+  private static boolean isOfNode(String name) {
+    return !Set.of("swarmd.lock", "backups", CERTIFICATES).contains(name) && !name.contains(ADDRESS_FILES);
   }
 
   private static void refuseUsed(ImportedCluster origin, Path directory, Predicate<String> used) {
@@ -118,7 +120,7 @@ public record Restoration(ImportedCluster origin, String address) {
     if (authorityKey.length == 0) {
       return origin.credentials(roots, now).orElseGet(() -> prepared(directory, roots, cluster.getId(), now));
     }
-    refuseUsed(origin, directory.path(), name -> USED.test(name) || name.equals(CERTIFICATES));
+    refuseUsed(origin, directory.path(), name -> isOfNode(name) || name.equals(CERTIFICATES));
     return NodeCredentials.issue(CertificateAuthority.of(roots, authorityKey),
         new NodeSubject(ObjectId.next(random), Role.MANAGER, cluster.getId()), CertificateAuthority.DEFAULT_EXPIRY, now);
   }

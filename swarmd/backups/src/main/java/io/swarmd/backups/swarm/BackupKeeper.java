@@ -30,6 +30,7 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -56,8 +57,8 @@ public record BackupKeeper(Path directory, Function<BackupTarget, Restic> restic
     if (key.isEmpty()) {
       throw new IOException("the swarm has no restore key yet");
     }
-    Iterator<byte[]> frames = backup.apply(UnlockKey.parse(key));
-    return KeptBackups.newBuilder().addAllBackups(target.isEmpty() ? inDirectory(frames, now) : inTarget(frames, view,
+    Supplier<Iterator<byte[]>> frames = () -> backup.apply(UnlockKey.parse(key));
+    return KeptBackups.newBuilder().addAllBackups(target.isEmpty() ? inDirectory(frames.get(), now) : inTarget(frames, view,
         Targets.named(target, view).filter(Targets.forSwarm(view)::contains)
             .orElseThrow(() -> new IOException("the swarm has no target " + target)))).build();
   }
@@ -98,12 +99,12 @@ public record BackupKeeper(Path directory, Function<BackupTarget, Restic> restic
         .setTakenAt(WireTime.timestamp(NAME.parse(name, Instant::from))).build()).toList();
   }
 
-  private List<KeptBackup> inTarget(Iterator<byte[]> frames, StoreView view, BackupTarget target) throws IOException {
+  private List<KeptBackup> inTarget(Supplier<Iterator<byte[]>> frames, StoreView view, BackupTarget target)
+      throws IOException {
     // Several swarms may share a target.
     String host = "--host=" + SnapshotTags.SWARM_HOST + BackedUpVolumes.swarmId(view);
     Restic there = restic.apply(target);
-    there.prepare();
-    there.save(FILE, output -> write(frames, output), host, TAG);
+    there.whenUnlocked(() -> there.save(FILE, output -> write(frames.get(), output), host, TAG));
     try {
       // Each deploy adds one then, and a day of deploys must not displace those from before it.
       int days = view.get(Table.RESOURCE, BackupPolicies.ID).isPresent() ? RETAINED_DAYS : 0;

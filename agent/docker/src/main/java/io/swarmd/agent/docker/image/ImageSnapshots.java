@@ -61,11 +61,12 @@ public record ImageSnapshots(ImageExchange exchange) {
     List<String> names = exchange.images().inspect(id).map(EngineImages::names).orElse(List.of());
     String tags = Stream.concat(Stream.of(TAG, ID + id), names.stream().map(name -> NAME + name))
         .collect(Collectors.joining(","));
-    restic.prepare();
-    // Saved by its id, the archive has no names, so loading it moves no tag.
-    try (DockerHttpClient.Response archive = exchange.engine().open("/images/" + id + "/get")) {
-      restic.save(FILE, output -> archive.getBody().transferTo(output), host, tags);
-    }
+    restic.whenUnlocked(() -> {
+      // Saved by its id, the archive has no names, so loading it moves no tag.
+      try (DockerHttpClient.Response archive = exchange.engine().open("/images/" + id + "/get")) {
+        return restic.save(FILE, output -> archive.getBody().transferTo(output), host, tags);
+      }
+    });
   }
 
   private void load(ImageStep image, BackupSnapshot snapshot, Restic restic) throws IOException {

@@ -71,7 +71,7 @@ final class VolumeUploads {
     if (BackupLabels.stopsTasks(plan) && !call.getSwarmId().isEmpty()) {
       preUpload(call, restic);
     } else {
-      restic.prepare();
+      restic.awaitUnlocked();
     }
   }
 
@@ -202,24 +202,29 @@ final class VolumeUploads {
         .findFirst().orElseThrow(() -> new IOException("there is no running task to run the dump command in")).id();
     List<String> words = ExecJob.words(call.getRun().getPlan().getHow());
     AtomicLong size = new AtomicLong();
-    String saved;
+    String saved = restic.whenUnlocked(() -> saveDump(container, words, restic, snapshot, size));
+    try {
+      restic.run("tag", "--add=" + SnapshotTags.sizeTag(size.get()), saved);
+    } catch (IOException locked) {
+      // The dump is good, and its review measures it.
+      log.info("the size of the dump of volume {} was not recorded: {}", call.getVolume(), locked.getMessage());
+    }
+  }
+
+  /** Returns the id of the snapshot, and sets its size. */
+  private String saveDump(String container, List<String> words, Restic restic, BackupSnapshot.Builder snapshot, AtomicLong size)
+      throws IOException {
     try (TaskConnection command = new ContainerAccess(engine,
         () -> engine.ask(client -> client.inspectContainerCmd(container).exec()))
         .run(TaskCommand.newBuilder().addAllWords(words).build())) {
       try {
-        saved = restic.save(VolumeBackup.DUMP, into -> size.set(new DumpOutput(into).read(command, words)),
+        return restic.save(VolumeBackup.DUMP, into -> size.set(new DumpOutput(into).read(command, words)),
             options(snapshot).toArray(String[]::new));
       } catch (IOException failure) {
         // It would keep its locks in the database.
         command.kill();
         throw failure;
       }
-    }
-    try {
-      restic.run("tag", "--add=" + SnapshotTags.sizeTag(size.get()), saved);
-    } catch (IOException locked) {
-      // The dump is good, and its review measures it.
-      log.info("the size of the dump of volume {} was not recorded: {}", call.getVolume(), locked.getMessage());
     }
   }
 }
