@@ -58,8 +58,10 @@ final class FileChecks {
   /**
    * A leader whose disk hangs could not even record a handover, so it stops sending. For a follower, or a leader that the others
    * cannot replace, that would only turn slow writes into failed ones.
+   *
+   * @param elapsedTicks more than one only if no write was pending at the last call
    */
-  void tick() {
+  void tick(int elapsedTicks) {
     running.get().filter(now -> now.info().isAlive()).ifPresent(now -> {
       disk.tick(keeper.applied().index(), now.lastLoggedIndex());
       suspended = disk.hangs() && (suspended || (now.info().isLeader() && members() > 2));
@@ -67,7 +69,9 @@ final class FileChecks {
       if (writer.hasStopped(now.division().getRaftLog().getFlushIndex(), now.lastLoggedIndex(), disk.hangs())) {
         onFailure.accept(new StalledStoreException("the Raft log has written no entry for a minute"));
       }
-      if (++ticks % TICKS_PER_FILE_CHECK == 0) {
+      ticks += elapsedTicks;
+      if (ticks >= TICKS_PER_FILE_CHECK) {
+        ticks = 0;
         // Writes to open files succeed after these are deleted, so nothing else would notice before the next election.
         reportDeletionOr(() -> {});
       }

@@ -42,6 +42,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftLog implements AutoCloseable {
 
+  private static final int TICKS_WHILE_IDLE_ALONE = 10;
+
   private static final Logger log = LoggerFactory.getLogger(RaftLog.class);
 
   private final StateDirectory directory;
@@ -108,15 +110,15 @@ public final class RaftLog implements AutoCloseable {
         List.of(new Incoming(node).service(), new KeyRingService(keys, rotation::look).bindService());
     self.set(new RaftLog(directory, snapshots, replicated, group, changes, services, keys, rotation));
     rotation.start();
-    self.get().lookEveryTick(watch);
+    self.get().lookAfter(1, watch);
     return self.get();
   }
 
-  /** Ratis does not report when a follower lost its leader, so this polls. */
-  private void lookEveryTick(EventLoop watch) {
-    watch.schedule(RaftSettings.TICK, () -> {
-      lookEveryTick(watch);
-      replicated.files().tick();
+  /** Ratis does not report when a follower lost its leader, so this polls. A lone manager has nobody to lose. */
+  private void lookAfter(int ticks, EventLoop watch) {
+    watch.schedule(RaftSettings.TICK.multipliedBy(ticks), () -> {
+      lookAfter(replicated.isIdleAlone() ? TICKS_WHILE_IDLE_ALONE : 1, watch);
+      replicated.files().tick(ticks);
       look();
     });
   }

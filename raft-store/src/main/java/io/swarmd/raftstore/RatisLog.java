@@ -8,6 +8,7 @@ import io.swarmd.store.ReplicatedLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -90,6 +91,17 @@ final class RatisLog implements ReplicatedLog {
       started.look();
       node.look();
     }
+  }
+
+  /** Whether the only member leads, and has applied all entries. Call this on the loop of {@link #look}. */
+  boolean isIdleAlone() {
+    Leadership started = leadership;
+    Optional<RunningNode> running = node.running();
+    if (started == null || started.reported.isEmpty() || running.isEmpty() || !running.get().info().isAlive()) {
+      return false;
+    }
+    return running.get().division().getRaftConf().getAllPeers().size() == 1
+        && keeper.applied().index() >= running.get().lastLoggedIndex();
   }
 
   /** The state can no longer be written to disk. */

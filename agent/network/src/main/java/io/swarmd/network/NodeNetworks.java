@@ -135,7 +135,8 @@ public final class NodeNetworks implements TaskNetworks {
     this.tasks = new OpenTasks(kernel, names, overlays, virtualIps, helpers,
         new NamespacePool(environment, loop, kernel, overlays, virtualIps, helpers));
     this.ingress = new IngressLeg(own, overlays);
-    this.peers = new PeerMonitor(environment, loop, nodeId, new OverlayProbes(overlays), () -> changed.run());
+    this.peers = new PeerMonitor(environment, loop, nodeId, new OverlayProbes(overlays), new OverlayTraffic(overlays),
+        () -> changed.run());
     this.reconciler = new NetworkReconciler(loop, own, underlay, tunnel, overlays, virtualIps, tasks, ingress, helpers, peers,
         new BusyPorts(loop, helpers.ports(), () -> changed.run()), new Withdrawals(loop, environment::monotonicNanos));
     if (isFirstDaemon) {

@@ -15,6 +15,7 @@ import io.swarmd.network.overlay.Uplinks;
 import io.swarmd.network.overlay.Uplinks.Uplink;
 import io.swarmd.network.overlay.VxlanFilter;
 import io.swarmd.network.state.ClusterNetworks;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -78,6 +79,10 @@ final class Overlays {
   /** Returns whether the network exists here. It may have been unused for a moment. */
   boolean has(String networkId) {
     return byId.containsKey(networkId);
+  }
+
+  Collection<LocalOverlay> all() {
+    return List.copyOf(byId.values());
   }
 
   Optional<LocalOverlay> get(String networkId) {

@@ -65,11 +65,13 @@ public final class OutputCapture implements AutoCloseable {
    * Copies new output.
    *
    * @param last whether the process has ended; an incomplete last line is then copied, too
+   * @return false if nothing was new, and another call would do nothing until the process writes
    */
-  public synchronized void take(boolean last) {
+  public synchronized boolean take(boolean last) {
     if (closed) {
-      return;
+      return false;
     }
+    boolean hasGrown = false;
     try {
       List<Pending> pending = new ArrayList<>();
       for (RawOutput output : outputs) {
@@ -77,7 +79,7 @@ public final class OutputCapture implements AutoCloseable {
       }
       pending.sort(Comparator.comparing(grown -> grown.state.written()));
       for (Pending grown : pending) {
-        take(grown, last);
+        hasGrown |= take(grown, last);
       }
       failed = false;
     } catch (IOException failure) {
@@ -86,13 +88,14 @@ public final class OutputCapture implements AutoCloseable {
       }
       failed = true;
     }
+    return hasGrown || failed;
   }
 
   private record Pending(RawOutput output, RawOutput.FileState state) {}
 
-  private void take(Pending grown, boolean last) throws IOException {
+  private boolean take(Pending grown, boolean last) throws IOException {
     if (grown.state.size() == 0 || (!last && grown.state.equals(unchanged.get(grown.output)))) {
-      return;
+      return false;
     }
     if (journal == null) {
       journal = OutputJournal.open(segments, limits);
@@ -106,6 +109,7 @@ public final class OutputCapture implements AutoCloseable {
     } else {
       unchanged.put(grown.output, grown.state);
     }
+    return true;
   }
 
   private long takeLines(Pending grown, long start, boolean last) throws IOException {

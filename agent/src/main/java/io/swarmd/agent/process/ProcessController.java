@@ -11,6 +11,7 @@ import io.swarmd.agent.network.ProcessNetwork;
 import io.swarmd.agent.network.TaskNetworks;
 import io.swarmd.agent.output.CapturedLogs;
 import io.swarmd.agent.output.OutputCapture;
+import io.swarmd.agent.system.FileWrites;
 import io.swarmd.agent.system.KernelLog;
 import io.swarmd.agent.system.ProcessExits;
 import io.swarmd.agent.usage.ProcessMeters;
@@ -30,7 +31,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
@@ -363,7 +366,7 @@ final class ProcessController implements TaskController {
 
   /**
    * Waits for the end of a process, started by this agent or adopted, and copies its output meanwhile. The end of a process
-   * started by this agent is noticed at once, that of an adopted one within a quarter of a second.
+   * started by this agent is noticed at once, that of an adopted one within a quarter of a second. A quiet one needs no timer.
    */
   private final class ProcessWatch {
 
@@ -374,6 +377,7 @@ final class ProcessController implements TaskController {
 
     private final ProcessStopper end = new ProcessStopper(directory, context.bootId());
     private final Optional<Process> supervisor = ProcessController.this.supervisor;
+    private final CompletableFuture<Process> supervisorExit = supervisor.map(Process::onExit).orElseGet(CompletableFuture::new);
 
     /** Completes the future when the process ends. Returns early if the future is completed or cancelled elsewhere. */
     void until(CompletableFuture<Void> ended) {
@@ -398,7 +402,10 @@ final class ProcessController implements TaskController {
         // The first check follows the watch, in case the pid belongs to another process by now.
         boolean isFinished = end.isFinished();
         while (!ended.isDone() && !isFinished) {
-          poll();
+          boolean isFlowing = output.take(false);
+          if (isFlowing || exit.isDone() || !awaitOutput(ended, exit)) {
+            pause();
+          }
           isFinished = (exit.isDone() || supervisor.filter(shell -> !shell.isAlive()).isPresent()) && end.isFinished();
         }
       } finally {
@@ -406,8 +413,21 @@ final class ProcessController implements TaskController {
       }
     }
 
-    private void poll() throws InterruptedException {
-      output.take(false);
+    /** Blocks until the process writes or ends. Returns false at once if that cannot be watched. */
+    private boolean awaitOutput(CompletableFuture<Void> ended, CompletableFuture<Void> exit) throws InterruptedException {
+      Optional<CompletableFuture<Void>> written = FileWrites.watch(directory.path());
+      if (written.isEmpty() || supervisorExit.isDone() || output.take(false)) {
+        return false;
+      }
+      try {
+        CompletableFuture.anyOf(written.get(), ended, exit, supervisorExit).get();
+      } catch (ExecutionException | CancellationException endedElsewhere) {
+        // The caller checks that.
+      }
+      return true;
+    }
+
+    private void pause() throws InterruptedException {
       // All tasks poll at the same moments, so that the processor wakes once for them.
       long millis = POLL_MILLIS - Math.floorMod(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()), POLL_MILLIS);
       if (supervisor.isPresent() && supervisor.get().isAlive()) {

@@ -70,7 +70,7 @@ public final class EngineApi implements AutoCloseable {
     Managers own = ManagerGate.managers(node);
     Managers awaited = ManagerGate.awaitingStart(node);
     Managers managers = awaited.forUsers();
-    EventLog events = EventLog.start(own);
+    EventLog events = EventLog.start(own, node::nextChange);
     KnownPolicy policy = KnownPolicy.start(node, Path.of(program.stateDirectory()));
     try {
       Map<String, String> headers = SystemRoutes.headers(program);

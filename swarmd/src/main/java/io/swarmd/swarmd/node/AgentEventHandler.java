@@ -7,7 +7,6 @@ import io.swarmd.api.IssuanceStatus;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.WeightedPeer;
-import io.swarmd.dockerapi.access.PolicyMarker;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.Role;
 import io.swarmd.identity.join.TrustedRoots;
@@ -42,7 +41,7 @@ final class AgentEventHandler implements AgentListener {
   private final Consumer<Optional<Role>> renewal;
   private final Consumer<String> fatal;
   private final NodeIdentity identity;
-  private final PolicyMarker policy;
+  private final Consumer<Boolean> policy;
   private Role wanted;
   private Role reconciled;
   private Optional<Timer> rootsRetry = Optional.empty();
@@ -54,7 +53,7 @@ final class AgentEventHandler implements AgentListener {
    * @param fatal called with the reason when the agent has ended by itself
    */
   AgentEventHandler(Environment environment, EventLoop loop, NodeIdentity identity, TrustedRoots roots, KnownManagers managers,
-      Consumer<Optional<Role>> renewal, Consumer<String> fatal, PolicyMarker policy) {
+      Consumer<Optional<Role>> renewal, Consumer<String> fatal, Consumer<Boolean> policy) {
     this.policy = policy;
     this.environment = environment;
     this.loop = loop;
@@ -81,7 +80,7 @@ final class AgentEventHandler implements AgentListener {
 
   @Override
   public void accessPolicy(boolean exists) {
-    policy.set(exists);
+    policy.accept(exists);
   }
 
   /** The managers send each bundle once, so one that a full disk refuses is tried again. */

@@ -67,6 +67,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,6 +104,7 @@ public final class Node implements AutoCloseable {
   private final LeaveCoordinator leaveCoordinator;
   private final NodeSocket socket;
   private final boolean liveRestore;
+  private final AtomicReference<CompletableFuture<Void>> nextChange = new AtomicReference<>(new CompletableFuture<>());
   private boolean stopped;
   private boolean leaving;
 
@@ -165,7 +167,11 @@ public final class Node implements AutoCloseable {
         : choice.open(directory.path(), engine, identity.current().nodeId(), networks, features));
     storage = resources.keep(CsiPlugins.find(environment, options, choice));
     agentEvents = new AgentEventHandler(environment, loop, identity, new TrustedRoots(identity, directory.certificates()),
-        managers, renewer::renewNow, this::failed, new PolicyMarker(directory.path()));
+        managers, renewer::renewNow, this::failed, exists -> {
+          new PolicyMarker(directory.path()).set(exists);
+          changed();
+        });
+    identity.onChange(_ -> changed());
     agent = newAgent(options, wasMember);
     measuring.exportUsage(agent::usage, environment::now, directory.path());
     try {
@@ -293,6 +299,15 @@ public final class Node implements AutoCloseable {
   /** Whether it is a manager, or is about to become one. */
   public boolean isManager() {
     return manager.isWanted();
+  }
+
+  /** Completes when the certificate is replaced, or the managers report whether there is an access policy. */
+  public CompletableFuture<Void> nextChange() {
+    return nextChange.get();
+  }
+
+  private void changed() {
+    nextChange.getAndSet(new CompletableFuture<>()).complete(null);
   }
 
   /** A channel to the node's own manager once it is a member; calls fail there while it has no leader. */

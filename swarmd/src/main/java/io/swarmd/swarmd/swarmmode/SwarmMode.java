@@ -124,6 +124,17 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
   }
 
   @Override
+  public CompletableFuture<Void> nextChange() {
+    if (state instanceof Running running) {
+      CompletableFuture<Void> change = running.node().nextChange();
+      if (state == running && isWorker()) {
+        return CompletableFuture.anyOf(change, running.terminated()).thenApply(_ -> null);
+      }
+    }
+    return NodeLife.super.nextChange();
+  }
+
+  @Override
   public boolean isManagerStarting() {
     return state.isManagerStarting();
   }

@@ -8,7 +8,6 @@ import io.swarmd.api.IssuanceStatus;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.NodeSpec;
-import io.swarmd.dockerapi.access.PolicyMarker;
 import io.swarmd.identity.Role;
 import io.swarmd.identity.certificate.CertificateAuthority;
 import io.swarmd.identity.certificate.NodeCredentials;
@@ -45,7 +44,7 @@ class AgentEventHandlerTest {
     return new AgentEventHandler(environment, environment.newLoop("node"), identity,
         new TrustedRoots(identity, new CertificateFiles(certificates)),
         new KnownManagers(environment.random(), List.of(), managers -> { }), renewals::add, failure -> { },
-        new PolicyMarker(Path.of("unused")));
+        hasPolicy -> { });
   }
 
   private static Optional<Node> node(NodeRole role, NodeRole desired) {

@@ -163,6 +163,8 @@ public interface NetworkNamespace extends AutoCloseable {
   /** Opens a socket for probes on an interface. */
   EchoSocket echoSocket(String link);
 
+  TrafficTap trafficTap(String link);
+
   /**
    * Resets datagram flows to ports of this machine, so that the current rules apply to them. The kernel keeps the target of a
    * flow while its sender makes no pause, even if there was no rule for it at the start.

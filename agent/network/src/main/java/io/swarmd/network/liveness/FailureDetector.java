@@ -85,6 +85,8 @@ final class FailureDetector {
   private final SequencedSet<Progress> queue = new LinkedHashSet<>();
   private final Set<Progress> awaited = new LinkedHashSet<>();
   private long round;
+  /** Checks that are due up to this round have not been probed since the last pause. */
+  private long pausedUntilRound;
   private boolean changed;
 
   /** @param interval the least number of rounds between the probes of a check that is answered */
@@ -154,6 +156,17 @@ final class FailureDetector {
     boolean result = changed;
     changed = false;
     return result;
+  }
+
+  /** Whether all checks were probed since the last pause, no reply is missing, and {@link #runRound} has nothing to report. */
+  boolean isSettled() {
+    return !changed && awaited.isEmpty() && (queue.isEmpty() || queue.getFirst().dueRound > pausedUntilRound);
+  }
+
+  /** Call this after a pause. */
+  void makeAllDue() {
+    round += interval;
+    pausedUntilRound = round;
   }
 
   private void start(Progress check) {

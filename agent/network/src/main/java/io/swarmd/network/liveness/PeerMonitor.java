@@ -2,6 +2,7 @@ package io.swarmd.network.liveness;
 
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
+import io.swarmd.loop.Timer;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.node.PathFault;
 import io.swarmd.network.liveness.FailureDetector.Status;
@@ -11,14 +12,22 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/** Probes the nodes that this one sends traffic to. It has no timer while there are none. Not thread-safe: runs on one loop. */
+/**
+ * Probes the nodes that this one may send traffic to. It has no timer while there are none, and pauses while all of them answer
+ * and no traffic flows. Not thread-safe: runs on one loop.
+ */
 public final class PeerMonitor {
 
   static final Duration ROUND = Duration.ofMillis(200);
 
+  static final Duration PAUSE = Duration.ofSeconds(5);
+
+  /** Under traffic, it checks for more only after this many rounds. */
+  private static final int ROUNDS_AFTER_TRAFFIC = 5;
   private static final int PATHS_PER_ROUND = 32;
   private static final int BEACONS_PER_ROUND = 16;
 
@@ -29,6 +38,7 @@ public final class PeerMonitor {
   private final EventLoop loop;
   private final String nodeId;
   private final ProbeTransport transport;
+  private final OutgoingTraffic traffic;
   private final FailureDetector small;
   private final FailureDetector large;
   private final FailureDetector beacons;
@@ -41,13 +51,19 @@ public final class PeerMonitor {
   private ProbePlan plan;
   private boolean planOutdated;
   private boolean running;
+  /** The timer that ends the pause, while there is one. */
+  private Optional<Timer> pause = Optional.empty();
+  private int roundsUntilPause;
+  private boolean hasFailedCheck;
   private Verdict verdict = Verdict.NONE;
 
   /** @param reportChanged called when {@link #brokenPaths} has changed */
-  public PeerMonitor(Environment environment, EventLoop loop, String nodeId, ProbeTransport transport, Runnable reportChanged) {
+  public PeerMonitor(Environment environment, EventLoop loop, String nodeId, ProbeTransport transport, OutgoingTraffic traffic,
+      Runnable reportChanged) {
     this.loop = loop;
     this.nodeId = nodeId;
     this.transport = transport;
+    this.traffic = traffic;
     LongSupplier random = () -> environment.random().nextLong();
     this.small = new FailureDetector(PATHS_PER_ROUND, 1, random, (to, number) -> transport.send(to, false, number));
     this.large = new FailureDetector(PATHS_PER_ROUND, LARGE_INTERVAL, random, (to, number) -> transport.send(to, true, number));
@@ -72,6 +88,9 @@ public final class PeerMonitor {
     if (planOutdated && !running) {
       running = true;
       loop.schedule(ROUND, this::runRound);
+    } else if (planOutdated && pause.isPresent()) {
+      endPause();
+      loop.schedule(ROUND, this::runRound);
     }
   }
 
@@ -91,20 +110,55 @@ public final class PeerMonitor {
 
   private void runRound() {
     try {
-      probe();
+      transport.receive().forEach(reply -> detectors.forEach(detector -> detector.onReply(reply)));
+      if (isSettled() && isWithoutTraffic()) {
+        traffic.onNextPacket(() -> loop.execute(this::resume));
+        pause = Optional.of(loop.schedule(PAUSE, this::resume));
+      } else {
+        probe();
+      }
     } finally {
       running = !plan.isEmpty();
-      if (running) {
+      if (!running) {
+        release();
+      } else if (pause.isEmpty()) {
         // Counted from now, so that replies have a whole round however late this one was.
         loop.schedule(ROUND, this::runRound);
-      } else {
-        transport.release();
       }
     }
   }
 
+  private boolean isSettled() {
+    return !planOutdated && !hasFailedCheck && small.isSettled() && large.isSettled() && beacons.isSettled();
+  }
+
+  private boolean isWithoutTraffic() {
+    if (roundsUntilPause == 0 && traffic.hasFlowed()) {
+      roundsUntilPause = ROUNDS_AFTER_TRAFFIC;
+    }
+    return roundsUntilPause == 0;
+  }
+
+  private void resume() {
+    if (pause.isPresent()) {
+      endPause();
+      runRound();
+    }
+  }
+
+  private void endPause() {
+    pause.ifPresent(Timer::cancel);
+    pause = Optional.empty();
+    detectors.forEach(FailureDetector::makeAllDue);
+  }
+
+  private void release() {
+    transport.release();
+    traffic.release();
+  }
+
   private void probe() {
-    transport.receive().forEach(reply -> detectors.forEach(detector -> detector.onReply(reply)));
+    roundsUntilPause = Math.max(0, roundsUntilPause - 1);
     boolean changed = planOutdated;
     if (planOutdated) {
       planOutdated = false;
@@ -126,6 +180,7 @@ public final class PeerMonitor {
     statuses.values().removeIf(status -> status != Status.FAILED);
     statuses.putAll(small.statuses());
     statuses.putAll(large.statuses());
+    hasFailedCheck = statuses.containsValue(Status.FAILED);
     Verdict latest = new Verdict(Map.copyOf(statuses), state.ingress().filter(NetworkTraits::tunnelled).isPresent());
     if (!latest.equals(verdict)) {
       verdict = latest;
@@ -137,6 +192,6 @@ public final class PeerMonitor {
   /** Stops probing until the next update. */
   public void stop() {
     update(ClusterNetworks.NOTHING, List.of());
-    transport.release();
+    release();
   }
 }

@@ -14,6 +14,7 @@ import io.swarmd.network.kernel.Route;
 import io.swarmd.network.kernel.Vxlan;
 import io.swarmd.network.state.ClusterNetworks;
 import io.swarmd.network.state.Differences;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -315,6 +316,16 @@ public final class LocalOverlay implements AutoCloseable {
   public Optional<String> linkTo(String nodeId, IpAddress member) {
     return reachedPeers.flatMap(reached ->
         Optional.ofNullable(reached.state.nodes().get(nodeId)).flatMap(node -> reached.from.link(node, member)));
+  }
+
+  /** Returns the interfaces that lead to other nodes. */
+  public List<String> vxlanLinks() {
+    List<String> links = new ArrayList<>(List.of(OverlayState.VXLAN));
+    settings.extraSegments().forEach(segment -> links.add(segment.link()));
+    if (sites) {
+      links.add(OverlayState.SITES);
+    }
+    return links;
   }
 
   /** Deletes a bridge port and its peer. Missing ones are ignored. */

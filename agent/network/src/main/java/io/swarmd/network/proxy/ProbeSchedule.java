@@ -56,6 +56,10 @@ final class ProbeSchedule<T> {
     return changed;
   }
 
+  boolean hasDue(long nowNanos) {
+    return targets.values().stream().anyMatch(history -> history.dueNanos() <= nowNanos);
+  }
+
   /** A single failure does not count: the target may have been replaced during the probe. */
   private History after(History before, ProbeResult result, long nowNanos) {
     if (result == ProbeResult.PASSED) {

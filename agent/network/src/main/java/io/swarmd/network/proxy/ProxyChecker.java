@@ -96,6 +96,12 @@ final class ProxyChecker {
     return checks;
   }
 
+  /** Whether the next round has work left from this one. */
+  boolean hasDueProbes(long nowNanos) {
+    return proxy.hasDue(nowNanos) || certificates.hasDue(nowNanos) || ports.hasDue(nowNanos) || outdated.get()
+        || !speaksTls.values().stream().allMatch(CompletableFuture::isDone);
+  }
+
   private ProxyChecks summarize() {
     ProxyChecks.Builder all = ProxyChecks.newBuilder();
     for (String name : new TreeSet<>(problems.keySet())) {

@@ -6,7 +6,7 @@ import io.swarmd.model.route.RouteProxy;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -16,13 +16,17 @@ final class ProxyMonitor {
 
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration ROUND_INTERVAL = Duration.ofSeconds(1);
+  /** While nothing changes, fails or is watched. It is also the shortest interval of a probe that passes. */
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(5);
 
   private final ProxyChecker checker;
   private final CheckReporter reporter;
   private final Supplier<Map<String, CountedRequests>> watched;
   private final AtomicReference<Written> written = new AtomicReference<>();
   private final AtomicReference<DoorCounters> counters = new AtomicReference<>();
-  private final CountDownLatch closed = new CountDownLatch(1);
+  private final Semaphore news = new Semaphore(0);
+  private volatile DoorCounters lastCounters = DoorCounters.getDefaultInstance();
+  private volatile boolean closed;
 
   private record Written(ProxyPlan plan, Map<String, String> routes) {}
 
@@ -40,27 +44,44 @@ final class ProxyMonitor {
   /** As {@link ProxyChecker#configured}. */
   void configured(ProxyPlan plan, Map<String, String> routes) {
     written.set(new Written(plan, routes));
+    news.release();
   }
 
   void counted(DoorCounters latest) {
     counters.set(latest);
+    if (!latest.equals(lastCounters)) {
+      lastCounters = latest;
+      news.release();
+    }
   }
 
   void close() {
-    closed.countDown();
+    closed = true;
+    news.release();
   }
 
   private void run() {
     try {
-      do {
+      while (!closed) {
         long now = System.nanoTime();
         Optional.ofNullable(written.getAndSet(null)).ifPresent(latest -> checker.configured(latest.plan(), latest.routes()));
         Optional.ofNullable(counters.getAndSet(null)).ifPresent(latest -> checker.counted(latest, now));
         reporter.report(checker.check(now), now);
-        reporter.reportRequests(watched.get());
-      } while (!closed.await(ROUND_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+        Map<String, CountedRequests> requests = watched.get();
+        reporter.reportRequests(requests);
+        awaitNextRound(requests.isEmpty() && !checker.hasDueProbes(now));
+      }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private void awaitNextRound(boolean isIdle) throws InterruptedException {
+    long earliest = System.nanoTime() + ROUND_INTERVAL.toNanos();
+    if (isIdle) {
+      var _ = news.tryAcquire(IDLE_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+    }
+    TimeUnit.NANOSECONDS.sleep(earliest - System.nanoTime());
+    news.drainPermits();
   }
 }

@@ -287,6 +287,11 @@ public final class FakeNamespace implements NetworkNamespace {
   public void forgetUnanswered(Collection<IpAddress> sentTo, IntPredicate ports) {}
 
   @Override
+  public TrafficTap trafficTap(String link) {
+    throw new KernelException("this kernel carries no packets", 0);
+  }
+
+  @Override
   public EchoSocket echoSocket(String link) {
     throw new KernelException("this kernel carries no packets", 0);
   }

@@ -55,7 +55,7 @@ class PeerMonitorTest {
   private void createMonitor(long seed) {
     environment = new SimulatedEnvironment(seed);
     network = new SimulatedProbes(environment);
-    monitor = new PeerMonitor(environment, environment.newLoop("networks"), "n1", network, () -> reports++);
+    monitor = new PeerMonitor(environment, environment.newLoop("networks"), "n1", network, network, () -> reports++);
   }
 
   private static NetworkNode.Builder node(int number) {
@@ -252,6 +252,45 @@ class PeerMonitorTest {
     network.drops = (_, _) -> true;
     environment.runFor(SECOND.multipliedBy(5));
     assertThat(network.sent).isLessThanOrEqualTo(5 * 1200);
+  }
+
+  @Test
+  void withoutTrafficItWakesTwiceInFiveSecondsAndStillFindsFailures() {
+    network.hasSteadyTraffic = false;
+    settle(cluster);
+    network.reads = 0;
+    environment.runFor(Duration.ofMinutes(1));
+    assertThat(network.reads).isBetween(20, 24);
+
+    network.drops = (to, large) -> (large && to.nodeId().equals("n3")) || to.to().address().equals(Beacons.ofTask("web2"));
+    environment.runFor(PeerMonitor.PAUSE.plus(DETECTION));
+    assertThat(avoided()).containsExactly("db3", "n3", "web2", "web3");
+    heal();
+    assertThat(avoided()).isEmpty();
+  }
+
+  @Test
+  void firstPacketAfterASilentLossEndsThePause() {
+    network.hasSteadyTraffic = false;
+    settle(cluster);
+    drop(to("n2"));
+    assertThat(avoided()).isEmpty();
+
+    network.sendOnePacket();
+    environment.runFor(SECOND);
+    assertThat(avoided()).containsExactly("db2", "n2", "web2");
+  }
+
+  @Test
+  void withoutTrafficALargeClusterIsStillProbedCompletely() {
+    network.hasSteadyTraffic = false;
+    IntStream.range(4, 200).forEach(number -> cluster.node(node(number).build()).share(80, "n" + number));
+    announce(cluster);
+    environment.runFor(SECOND.multipliedBy(15));
+
+    drop(to -> to.nodeId().equals("n177") && to.to().address().equals(Beacons.ofPort(PORT)));
+    environment.runFor(PeerMonitor.PAUSE.plusSeconds(3));
+    assertThat(avoided()).containsExactly("n177");
   }
 
   @Test

@@ -10,18 +10,21 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /** A network with latency and packet loss. */
-final class SimulatedProbes implements ProbeTransport {
+final class SimulatedProbes implements ProbeTransport, OutgoingTraffic {
 
   private record InFlight(long arrival, Reply reply) {}
 
   private final Environment environment;
   private final List<InFlight> inFlight = new ArrayList<>();
+  private Runnable onNextPacket = () -> { };
+  private boolean hasPacket;
 
   /** Selects the probes to drop, by destination and whether they are large. */
   BiPredicate<Destination, Boolean> drops = (_, _) -> false;
   double lossEachWay;
   Duration maxRoundTrip = Duration.ofMillis(1);
   boolean canSend = true;
+  boolean hasSteadyTraffic = true;
   int sent;
   int reads;
 
@@ -46,6 +49,23 @@ final class SimulatedProbes implements ProbeTransport {
     List<Reply> replies = inFlight.stream().filter(arrived).map(InFlight::reply).toList();
     inFlight.removeIf(arrived);
     return replies;
+  }
+
+  void sendOnePacket() {
+    hasPacket = true;
+    onNextPacket.run();
+  }
+
+  @Override
+  public boolean hasFlowed() {
+    boolean result = hasSteadyTraffic || hasPacket;
+    hasPacket = false;
+    return result;
+  }
+
+  @Override
+  public void onNextPacket(Runnable action) {
+    onNextPacket = action;
   }
 
   @Override

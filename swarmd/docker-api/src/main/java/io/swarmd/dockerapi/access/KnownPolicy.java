@@ -20,6 +20,7 @@ import io.swarmd.model.access.Rights;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +36,6 @@ public final class KnownPolicy implements AutoCloseable {
   /** Stands for a policy that exists but cannot be read here. It gives rights to the machine's owner alone. */
   static final Policy UNREADABLE = new Policy(AccessPolicy.getDefaultInstance());
 
-  private static final long RETRY_MILLIS = 1000;
   /** How long a request waits for the leader before the last known policy counts. */
   private static final long LEADER_TIMEOUT_MILLIS = 1000;
   private static final WatchRequest CHANGES = WatchRequest.newBuilder().addEntries(WatchRequest.WatchEntry.newBuilder()
@@ -46,6 +46,7 @@ public final class KnownPolicy implements AutoCloseable {
   private final Managers managers;
   private final PolicyMarker marker;
   private final Context.CancellableContext watching = Context.ROOT.withCancellation();
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private volatile Optional<Policy> last;
   private volatile boolean following;
   private volatile Runnable onChange = () -> { };
@@ -108,16 +109,13 @@ public final class KnownPolicy implements AutoCloseable {
 
   private void keepWatching() {
     while (!watching.isCancelled()) {
+      CompletableFuture<Void> change = node.nextChange();
       if (node.isWorker()) {
         setIfChanged(byMarker());
       } else {
         watchUntilError();
       }
-      try {
-        TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
-      } catch (InterruptedException interrupted) {
-        return;
-      }
+      CompletableFuture.anyOf(change, closed).join();
     }
   }
 
@@ -202,5 +200,6 @@ public final class KnownPolicy implements AutoCloseable {
   @Override
   public void close() {
     watching.cancel(null);
+    closed.complete(null);
   }
 }

@@ -30,7 +30,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Keeps the last events of the cluster that this node's manager saw, for past and live queries. There are none while the node is
@@ -42,7 +44,6 @@ public final class EventLog implements AutoCloseable {
   private static final int MAX = 1024;
   /** The labels of one object may have hundreds of kilobytes. */
   private static final long MAX_BYTES = 4 << 20;
-  private static final long AGAIN_MILLIS = 1000;
   /** How often the manager is asked who the leader is, while somebody listens or after a node has changed. */
   private static final long POLL_MILLIS = 2000;
   private static final int QUICK_POLLS = 5;
@@ -55,6 +56,7 @@ public final class EventLog implements AutoCloseable {
   record Part(List<ClusterEvent> events, long next) {}
 
   private final Managers managers;
+  private final Supplier<CompletableFuture<Void>> nextChange;
   private final long patienceMillis;
   private final Context.CancellableContext watching = Context.ROOT.withCancellation();
   private final Deque<ClusterEvent> events = new ArrayDeque<>();
@@ -68,18 +70,20 @@ public final class EventLog implements AutoCloseable {
   private int listeners;
   private int quickPolls;
 
-  private EventLog(Managers managers, long patienceMillis) {
+  private EventLog(Managers managers, Supplier<CompletableFuture<Void>> nextChange, long patienceMillis) {
     this.managers = managers;
+    this.nextChange = nextChange;
     this.patienceMillis = patienceMillis;
   }
 
-  public static EventLog start(Managers managers) {
-    return start(managers, PATIENCE_MILLIS);
+  /** @param nextChange its result completes when a failed watch is worth another try */
+  public static EventLog start(Managers managers, Supplier<CompletableFuture<Void>> nextChange) {
+    return start(managers, nextChange, PATIENCE_MILLIS);
   }
 
   /** @param patienceMillis how long {@link #catchUp} waits at most */
-  static EventLog start(Managers managers, long patienceMillis) {
-    EventLog log = new EventLog(managers, patienceMillis);
+  static EventLog start(Managers managers, Supplier<CompletableFuture<Void>> nextChange, long patienceMillis) {
+    EventLog log = new EventLog(managers, nextChange, patienceMillis);
     Thread.ofVirtual().name("cluster-events").start(log.watching.wrap(log::watch));
     Thread.ofVirtual().name("manager-events").start(log.watching.wrap(log::poll));
     return log;
@@ -108,6 +112,7 @@ public final class EventLog implements AutoCloseable {
 
   private void watch() {
     while (!watching.isCancelled()) {
+      CompletableFuture<Void> change = nextChange.get();
       try {
         for (Iterator<WatchMessage> messages = managers.watch().watch(request()); messages.hasNext(); ) {
           add(messages.next());
@@ -120,22 +125,27 @@ public final class EventLog implements AutoCloseable {
       } catch (Failure noManager) {
         last = Version.getDefaultInstance();
       }
-      rest();
+      rest(change);
     }
   }
 
   /** Waits before the next attempt; {@link #catchUp} ends the wait early. */
-  private synchronized void rest() {
+  private synchronized void rest(CompletableFuture<Void> change) {
     following = false;
     tries++;
     notifyAll();
-    if (catchingUp == 0) {
-      try {
-        wait(AGAIN_MILLIS);
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
+    var _ = change.thenRunAsync(this::wakeUp, Thread::startVirtualThread);
+    try {
+      while (catchingUp == 0 && !change.isDone() && !watching.isCancelled()) {
+        wait();
       }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
     }
+  }
+
+  private synchronized void wakeUp() {
+    notifyAll();
   }
 
   /**
@@ -217,9 +227,7 @@ public final class EventLog implements AutoCloseable {
   @Override
   public void close() {
     watching.cancel(null);
-    synchronized (this) {
-      notifyAll();
-    }
+    wakeUp();
   }
 
   /**

@@ -5,6 +5,7 @@ import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.object.OverlayMembers;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Runs one command about the node's membership at a time, and only those that {@link NodeStateRules} allows in its state. */
@@ -41,6 +42,11 @@ public final class NodeGate implements NodeLife {
   @Override
   public Standing standing() {
     return node.standing();
+  }
+
+  @Override
+  public CompletableFuture<Void> nextChange() {
+    return node.nextChange();
   }
 
   @Override

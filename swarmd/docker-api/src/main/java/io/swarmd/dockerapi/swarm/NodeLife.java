@@ -5,6 +5,8 @@ import io.grpc.Channel;
 import io.swarmd.dockerapi.object.OverlayMembers;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The membership of this node: in which cluster it is, and how it joins or leaves one. The daemon implements it. It gets one
@@ -89,7 +91,15 @@ public interface NodeLife {
 
   Standing standing();
 
-  /** True only for a running worker. Cheaper than {@link #standing}, for those that ask each second. */
+  /**
+   * Completes when this node's role or its knowledge of an access policy may have changed: for a running worker at such a change,
+   * otherwise after a second. Call this before you read them.
+   */
+  default CompletableFuture<Void> nextChange() {
+    return new CompletableFuture<Void>().completeOnTimeout(null, 1, TimeUnit.SECONDS);
+  }
+
+  /** True only for a running worker. Cheaper than {@link #standing}. */
   default boolean isWorker() {
     return false;
   }

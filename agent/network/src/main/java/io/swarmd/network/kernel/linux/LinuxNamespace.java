@@ -14,6 +14,7 @@ import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.LinkAddress;
 import io.swarmd.network.kernel.MapEntry;
 import io.swarmd.network.kernel.NetworkNamespace;
+import io.swarmd.network.kernel.TrafficTap;
 import io.swarmd.network.kernel.Vxlan;
 import io.swarmd.network.kernel.linux.Links.LinkInfo;
 import java.io.IOException;
@@ -275,8 +276,18 @@ final class LinuxNamespace implements NetworkNamespace {
 
   @Override
   public EchoSocket echoSocket(String link) {
-    int index = use(() -> Links.index(route, link)).orElseThrow(() -> Errno.exception("find " + link, Errno.ENODEV, ""));
+    int index = requireIndex(link);
     return inside(() -> new PacketEchoSocket(index));
+  }
+
+  @Override
+  public TrafficTap trafficTap(String link) {
+    int index = requireIndex(link);
+    return inside(() -> new PacketTrafficTap(index));
+  }
+
+  private int requireIndex(String link) {
+    return use(() -> Links.index(route, link)).orElseThrow(() -> Errno.exception("find " + link, Errno.ENODEV, ""));
   }
 
   @Override

@@ -11,23 +11,17 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A packet socket that exchanges whole Ethernet frames, so it needs no address, route or neighbour entry of its own. */
 final class PacketEchoSocket implements EchoSocket {
 
-  private static final int AF_PACKET = 17;
-  private static final int SOL_SOCKET = 1;
-  private static final int SO_ATTACH_FILTER = 26;
   private static final int SO_SNDBUFFORCE = 32;
   private static final int SO_RCVBUFFORCE = 33;
   private static final int SOL_PACKET = 263;
   private static final int PACKET_IGNORE_OUTGOING = 23;
 
-  /** Only sockets for all protocols see the frames of a bridge port. */
-  private static final short ETH_P_ALL = 3;
   private static final short ETH_P_IP = 0x800;
   private static final byte ICMP = 1;
   private static final byte TTL = 64;
@@ -49,12 +43,6 @@ final class PacketEchoSocket implements EchoSocket {
   private static final int NUMBER = 42;
   private static final int PADDING = 50;
 
-  // Instructions of classic BPF.
-  private static final int LOAD_SHORT = 0x28;
-  private static final int LOAD_BYTE = 0x30;
-  private static final int JUMP_IF_EQUAL = 0x15;
-  private static final int RETURN = 0x06;
-
   /** Frames to a machine that does not answer ARP occupy the buffer for seconds. */
   private static final int BUFFER_BYTES = 4 << 20;
   private static final int MAX_REPLIES = 4096;
@@ -63,46 +51,18 @@ final class PacketEchoSocket implements EchoSocket {
 
   /** Opens a socket in the namespace of the calling thread. */
   PacketEchoSocket(int linkIndex) {
-    socket = Errno.check(SystemCalls.nonBlockingRawSocket(AF_PACKET, 0), "open a packet socket");
+    socket = Errno.check(SystemCalls.nonBlockingRawSocket(FrameFilter.AF_PACKET, 0), "open a packet socket");
     try {
-      SystemCalls.setSocketOption(socket, SOL_SOCKET, SO_SNDBUFFORCE, BUFFER_BYTES);
-      SystemCalls.setSocketOption(socket, SOL_SOCKET, SO_RCVBUFFORCE, BUFFER_BYTES);
+      SystemCalls.setSocketOption(socket, FrameFilter.SOL_SOCKET, SO_SNDBUFFORCE, BUFFER_BYTES);
+      SystemCalls.setSocketOption(socket, FrameFilter.SOL_SOCKET, SO_RCVBUFFORCE, BUFFER_BYTES);
       SystemCalls.setSocketOption(socket, SOL_PACKET, PACKET_IGNORE_OUTGOING, 1);
-      acceptOnlyReplies();
-      ByteBuffer link = ByteBuffer.allocate(20).putShort(2, ETH_P_ALL).order(ByteOrder.nativeOrder())
-          .putShort(0, (short) AF_PACKET).putInt(4, linkIndex);
-      Errno.check(SystemCalls.bind(socket, link.array()), "bind a packet socket");
+      // Keeps the traffic of tasks out of the socket.
+      new FrameFilter().requireByte(IP_PROTOCOL, ICMP).requireShort(ETHER_TYPE, ETH_P_IP).requireShort(ICMP_HEADER, 0)
+          .requireShort(ICMP_ID, ECHO_ID).otherwiseKeep(PADDING).bind(socket, linkIndex);
     } catch (KernelException failure) {
       close();
       throw failure;
     }
-  }
-
-  /** Keeps the traffic of tasks out of the socket. */
-  private void acceptOnlyReplies() {
-    ByteBuffer program = ByteBuffer.allocate(128).order(ByteOrder.nativeOrder());
-    require(program, LOAD_BYTE, IP_PROTOCOL, ICMP);
-    require(program, LOAD_SHORT, ETHER_TYPE, ETH_P_IP);
-    require(program, LOAD_SHORT, ICMP_HEADER, 0);
-    require(program, LOAD_SHORT, ICMP_ID, ECHO_ID);
-    instruction(program, RETURN, 0, PADDING);
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment header = arena.allocate(ValueLayout.JAVA_LONG, 2);
-      header.set(ValueLayout.JAVA_SHORT, 0, (short) (program.position() / Long.BYTES));
-      header.set(ValueLayout.ADDRESS, Long.BYTES, arena.allocateFrom(ValueLayout.JAVA_BYTE, program.array()));
-      Errno.check(SystemCalls.setSocketOption(socket, SOL_SOCKET, SO_ATTACH_FILTER, header.toArray(ValueLayout.JAVA_INT)),
-          "filter a packet socket");
-    }
-  }
-
-  private static void require(ByteBuffer program, int load, int offset, int value) {
-    instruction(program, load, 0, offset);
-    instruction(program, JUMP_IF_EQUAL, 1, value);
-    instruction(program, RETURN, 0, 0);
-  }
-
-  private static void instruction(ByteBuffer program, int code, int skipIfTrue, int operand) {
-    program.putShort((short) code).put((byte) skipIfTrue).put((byte) 0).putInt(operand);
   }
 
   /** Requests may be fragmented, so a narrow path that the kernel knows of does not count as broken. */
