@@ -51,11 +51,14 @@ public final class NodeImageLookup implements ImageLookup {
   private static final Duration WARNING_TIMEOUT = Duration.ofMillis(1500);
   /** How long calls skip a registry after it timed out. */
   private static final Duration TIMEOUT_COOLDOWN = Duration.ofMinutes(1);
+  private static final int MAX_KNOWN_IMAGES = 1000;
 
   private final Environment environment;
   private final Store store;
   private final ImageCalls nodes;
   private final Map<TimedOutRegistry, Long> timedOutAt = new ConcurrentHashMap<>();
+  /** The content of a digest never changes. */
+  private final Map<String, DeclaredVolumes> volumesByDigest = new ConcurrentHashMap<>();
 
   private record TimedOutRegistry(String host, Duration timeout) {}
 
@@ -90,8 +93,23 @@ public final class NodeImageLookup implements ImageLookup {
 
   @Override
   public CompletableFuture<DeclaredVolumes> findVolumesOn(ServiceSpec spec, List<String> nodeIds) {
+    String image = ResolvedImages.exactReference(spec.getTask().getContainer());
+    DeclaredVolumes known = volumesByDigest.get(image);
+    if (known != null) {
+      return CompletableFuture.completedFuture(known);
+    }
     return queryVolumes(spec, nodeIds.stream().distinct().flatMap(id -> store.view().get(Table.NODE, id).stream()).toList(),
-        WARNING_TIMEOUT);
+        WARNING_TIMEOUT).thenApply(volumes -> remember(image, volumes));
+  }
+
+  private DeclaredVolumes remember(String image, DeclaredVolumes volumes) {
+    if (volumesByDigest.size() >= MAX_KNOWN_IMAGES) {
+      volumesByDigest.clear();
+    }
+    if (volumes.isFound() && ImageName.of(image).hasDigest()) {
+      volumesByDigest.put(image, volumes);
+    }
+    return volumes;
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.swarmd.agent.docker.request.TaskContainer;
 import io.swarmd.agent.docker.request.VolumeMounts;
 import io.swarmd.agent.exec.MountedVolume;
 import io.swarmd.agent.exec.TemporaryFailure;
+import io.swarmd.api.TaskState;
 import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.engine.EngineApi;
 import io.swarmd.model.engine.NewerOption;
@@ -33,7 +34,9 @@ record ContainerCreation(TaskContainer wanted, EngineDevices devices, PayloadTem
     context.networks().make(wanted.networks());
     makeVolumes();
     ImagePull.LocalImage image = pull.await();
-    Container made = find().orElseGet(() -> create(image));
+    // If a task has a container after all, the Engine refuses the name.
+    boolean isNewHere = wanted.task().getStatus().getStateValue() < TaskState.PREPARING_VALUE;
+    Container made = isNewHere ? create(image) : find().orElseGet(() -> create(image));
     if (!made.isOfTask(wanted.task().getId())) {
       throw new IllegalStateException("a container that this swarm did not create has the task's name: remove "
           + made.id() + ", " + wanted.name());
@@ -118,24 +121,33 @@ record ContainerCreation(TaskContainer wanted, EngineDevices devices, PayloadTem
       owners.addTo(request);
       context.engine().create(wanted.name(), request.put("Image", image.name()));
     } catch (EngineRefusal refused) {
-      // Engines have no code for this. Users of Compose expect the directory to be created.
-      if (refused.answer().contains("bind source path does not exist")
-          && !Stack.of(wanted.task().getServiceAnnotations()).isEmpty()) {
-        throw new IllegalStateException(refused.getMessage() + "; restore it on this node. For an empty directory, run "
-            + "\"swarmctl volume home\" if it is pinned, or else set the service label "
-            + ContainerSetting.CREATE_HOST_PATH.label() + "=true", refused);
-      }
-      if (!refused.isConflict() || find().isEmpty()) {
-        throw refused;
+      if (find().isEmpty()) {
+        throw explain(refused);
       }
     }
     Container made = find().orElseThrow(() -> new IllegalStateException("container " + wanted.name() + " was removed"));
-    if (made.isOfTask(wanted.task().getId()) && image.id().filter(id -> !id.equals(made.inspected().getImageId()))
-        .isPresent()) {
+    boolean hasOtherImage = image.id().filter(id -> !id.equals(made.inspected().getImageId())).isPresent();
+    if (made.isOfTask(wanted.task().getId()) && made.isNew() && hasOtherImage) {
       context.remove(made.id());
       pull.repeat();
       throw new TemporaryFailure("the name " + image.name() + " was reassigned to a different image");
     }
     return made;
+  }
+
+  private RuntimeException explain(EngineRefusal refused) {
+    // Engines have no code for this. Users of Compose expect the directory to be created.
+    if (refused.answer().contains("bind source path does not exist")
+        && !Stack.of(wanted.task().getServiceAnnotations()).isEmpty()) {
+      return new IllegalStateException(refused.getMessage() + "; restore it on this node. For an empty directory, run "
+          + "\"swarmctl volume home\" if it is pinned, or else set the service label "
+          + ContainerSetting.CREATE_HOST_PATH.label() + "=true", refused);
+    }
+    // The image or a network may have been removed since another task found it.
+    if (refused.isNotFound() && pull.repeatOnce()) {
+      context.networks().makeAgain(wanted.networks());
+      return new TemporaryFailure(refused.getMessage(), refused);
+    }
+    return refused;
   }
 }

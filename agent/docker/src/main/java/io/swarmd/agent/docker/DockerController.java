@@ -64,6 +64,8 @@ final class DockerController implements TaskController {
   private final OwnerWatch owners;
   private final ReentrantLock lock = new ReentrantLock();
   private volatile Optional<ContainerStatus> status = Optional.empty();
+  /** The container as it was created, until the first attempt to start it. */
+  private volatile Optional<Container> created = Optional.empty();
   private volatile Optional<PortStatus> ports = Optional.empty();
   /** Whether this process started the container, and not an earlier one. */
   private volatile boolean startedHere;
@@ -159,7 +161,8 @@ final class DockerController implements TaskController {
   }
 
   private void create() {
-    status = Optional.of(new ContainerCreation(wanted, devices, payloads, volumes, context, pull).run().status());
+    created = Optional.of(new ContainerCreation(wanted, devices, payloads, volumes, context, pull).run());
+    status = created.map(Container::status);
   }
 
   /** Creates the container of a task with shared namespaces, unless it has one for the current owners. */
@@ -206,6 +209,7 @@ final class DockerController implements TaskController {
   public CompletableFuture<Void> restart() {
     return untilHealthy(() -> {
       requireWanted();
+      created = Optional.empty();
       Optional<Container> found = find();
       boolean down = found.map(container -> container.hasEnded() || container.isNew()).orElse(true);
       if (down) {
@@ -263,7 +267,8 @@ final class DockerController implements TaskController {
     if (!owners.names().isEmpty()) {
       joinOwners(again);
     }
-    Container container = require();
+    Container container = created.filter(Container::isNew).orElseGet(this::require);
+    created = Optional.empty();
     if (status.isEmpty()) {
       // An earlier run of the daemon prepared the task.
       status = Optional.of(container.status());
@@ -287,8 +292,9 @@ final class DockerController implements TaskController {
         if (!refused.isNotFound()) {
           throw context.runtime().explain(refused);
         }
+        require();
         // A network may have been removed with its last task after this container was created.
-        context.networks().make(wanted.networks());
+        context.networks().makeAgain(wanted.networks());
         startContainer();
       }
     }

@@ -6,6 +6,7 @@ import io.swarmd.agent.docker.engine.ContainerEvents;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineInfo;
 import io.swarmd.agent.docker.engine.NetworkEvents;
+import io.swarmd.agent.docker.engine.RecentAnswers;
 import io.swarmd.agent.docker.image.ImageExchange;
 import io.swarmd.agent.docker.move.KeptVolumes;
 import io.swarmd.agent.docker.move.LocalVolumeCalls;
@@ -90,7 +91,8 @@ public final class DockerExecutor implements TaskExecutor {
         engine, events, threads, new LocalNetworks(engine), taskFiles, plugin,
         prepared.flatMap(networks -> taskFiles.map(kept -> new PreparedNetworks(networks, kept))),
         EngineInfo.isPodman(engine), socket,
-        files.filter(folder -> engine.isOnThisMachine()).flatMap(this::openImages), new VolumeMoves(engine),
+        files.filter(folder -> engine.isOnThisMachine()).flatMap(this::openImages), new RecentAnswers<>(),
+        new VolumeMoves(engine),
         new ContainerDefaults(engine, nodeId, () -> description.getResources().getMemoryBytes()),
         new RuntimeCheck(engine, nodeId, threads),
         files.filter(_ -> engine.isOnThisMachine()).map(images -> new MountedDisks(images.resolveSibling("disks"))), known);

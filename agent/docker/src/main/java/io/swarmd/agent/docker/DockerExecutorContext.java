@@ -2,6 +2,7 @@ package io.swarmd.agent.docker;
 
 import io.swarmd.agent.docker.engine.ContainerEvents;
 import io.swarmd.agent.docker.engine.Engine;
+import io.swarmd.agent.docker.engine.RecentAnswers;
 import io.swarmd.agent.docker.image.ImageExchange;
 import io.swarmd.agent.docker.move.MountedDisks;
 import io.swarmd.agent.docker.move.VolumeMoves;
@@ -37,6 +38,7 @@ record DockerExecutorContext(
     boolean probing,
     Optional<DockerSocket> socket,
     Optional<ImageExchange> images,
+    RecentAnswers<ImagePull.Wanted, ImagePull.LocalImage> recentImages,
     VolumeMoves moves,
     ContainerDefaults defaults,
     RuntimeCheck runtime,

@@ -5,6 +5,7 @@ import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.docker.engine.MissingImage;
 import io.swarmd.agent.docker.engine.PullFailure;
+import io.swarmd.agent.docker.engine.RecentAnswers;
 import io.swarmd.agent.docker.image.Download;
 import io.swarmd.agent.docker.image.ImageExchange;
 import io.swarmd.agent.docker.image.ImageTransfer;
@@ -52,10 +53,12 @@ final class ImagePull {
   /** Whether the digest is what the registry had under the tag, and not one that a client wrote. */
   private final boolean isResolvedDigest;
   private final Optional<ImageExchange> exchange;
+  private final RecentAnswers<Wanted, LocalImage> recent;
   private volatile Consumer<String> progress = text -> { };
   private volatile boolean cancelled;
   private volatile Runnable running = () -> { };
   private Optional<LocalImage> here = Optional.empty();
+  private boolean hasRepeated;
   private long notBeforeNanos = System.nanoTime();
 
   /**
@@ -66,6 +69,9 @@ final class ImagePull {
    */
   record LocalImage(String name, Optional<String> id) {}
 
+  /** What decides which local image a task gets. */
+  record Wanted(String reference, Optional<String> resolvedId, boolean isExchanged) {}
+
   ImagePull(TaskContainer wanted, DockerExecutorContext context) {
     this.engine = context.engine();
     this.image = wanted.image();
@@ -74,6 +80,7 @@ final class ImagePull {
     ContainerSpec container = wanted.task().getSpec().getContainer();
     this.resolvedId = ResolvedImages.id(container);
     this.isResolvedDigest = image.version().equals(container.getResolvedImage().getDigest());
+    this.recent = context.recentImages();
     this.exchange = context.images()
         .filter(any -> !ServiceOption.REGISTRY_ONLY.isOn(wanted.task().getServiceAnnotations()));
   }
@@ -91,10 +98,22 @@ final class ImagePull {
    */
   LocalImage await() {
     if (here.isEmpty()) {
-      here = Optional.of(isNotNeeded() ? asNamed() : exchange.isPresent() ? find(exchange.get()) : pullOrUseLocal());
+      here = recent.get(wanted(), this::findHere).or(() -> Optional.of(exchange.map(this::find).orElseGet(this::pullOrUseLocal)));
       exchange.filter(_ -> !isResolvedDigest).ifPresent(images -> images.markUsed(here.get().id().orElse(image.text())));
     }
     return here.get();
+  }
+
+  private Wanted wanted() {
+    return new Wanted(image.text(), resolvedId, exchange.isPresent());
+  }
+
+  private Optional<LocalImage> findHere() {
+    return isNotNeeded() ? Optional.of(asNamed()) : exchange.flatMap(this::findAndName);
+  }
+
+  private Optional<LocalImage> findAndName(ImageExchange images) {
+    return localId(images).map(id -> named(images, id, Optional.empty()));
   }
 
   private LocalImage asNamed() {
@@ -150,9 +169,9 @@ final class ImagePull {
   /** Does what the managers say until the image is here. */
   private LocalImage find(ImageExchange images) {
     // Another task may fetch it during the pause.
-    Optional<String> known = localId(images).or(() -> pause() ? localId(images) : Optional.empty());
+    Optional<LocalImage> known = pause() ? findAndName(images) : Optional.empty();
     if (known.isPresent()) {
-      return named(images, known.get(), Optional.empty());
+      return known.get();
     }
     Set<String> failedNodes = new LinkedHashSet<>();
     Optional<PullFailure> registryError = Optional.empty();
@@ -277,6 +296,15 @@ final class ImagePull {
   /** Has the next {@link #await} look for the image again. */
   void repeat() {
     here = Optional.empty();
+    recent.forget(wanted());
+  }
+
+  /** The same after the Engine has missed the image, which another task may have found. Returns true only the first time. */
+  boolean repeatOnce() {
+    boolean isFirst = !hasRepeated;
+    hasRepeated = true;
+    repeat();
+    return isFirst;
   }
 
   /** Cancels the pull. A waiting {@link #await} throws {@link CancellationException}. */

@@ -4,6 +4,7 @@ import com.github.dockerjava.api.command.CreateNetworkCmd;
 import com.github.dockerjava.api.model.Network;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineRefusal;
+import io.swarmd.agent.docker.engine.RecentAnswers;
 import io.swarmd.agent.docker.plugin.NetworkCopies;
 import io.swarmd.agent.docker.request.NetworkRequest;
 import io.swarmd.agent.exec.TemporaryFailure;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,6 +38,8 @@ final class LocalNetworks {
   private final Map<String, Set<String>> users = new ConcurrentHashMap<>();
   /** Held while the Engine creates or removes networks. */
   private final Object lock = new Object();
+  /** The name of each network that was found or created, by its id. */
+  private final RecentAnswers<String, String> present = new RecentAnswers<>();
   private volatile boolean removing;
 
   LocalNetworks(Engine engine) {
@@ -65,11 +69,33 @@ final class LocalNetworks {
             + "itself: for " + network.name()
             + ", use nodes whose Engine has joined, a local driver such as bridge, or ports published in host mode");
       }
-      if (!network.predefined() && (removing || !hasCopy(network))) {
-        synchronized (lock) {
-          make(network);
-        }
+      if (network.predefined()) {
+        continue;
       }
+      if (removing) {
+        makeLocked(network);
+      } else {
+        present.get(network.id(), () -> Optional.of(findOrMake(network)));
+      }
+    }
+  }
+
+  /** The same after the Engine has missed one of them. */
+  void makeAgain(List<NetworkRequest> networks) {
+    networks.forEach(network -> present.forget(network.id()));
+    make(networks);
+  }
+
+  private String findOrMake(NetworkRequest network) {
+    if (!hasCopy(network)) {
+      makeLocked(network);
+    }
+    return network.name();
+  }
+
+  private void makeLocked(NetworkRequest network) {
+    synchronized (lock) {
+      make(network);
     }
   }
 
@@ -204,6 +230,7 @@ final class LocalNetworks {
       try {
         removal.run();
       } finally {
+        present.forgetAll();
         removing = false;
       }
     }

@@ -7,12 +7,14 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.swarmd.agent.docker.engine.ContainerEvents;
 import io.swarmd.agent.docker.engine.Engine;
+import io.swarmd.agent.docker.engine.RecentAnswers;
 import io.swarmd.agent.docker.move.VolumeMoves;
 import io.swarmd.agent.docker.request.TaskContainer;
 import io.swarmd.agent.docker.request.TaskLabels;
 import io.swarmd.agent.exec.LogOptions;
 import io.swarmd.api.LogSubscriptionOptions;
 import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.model.network.EngineCopy;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -54,11 +56,12 @@ class EngineCallsTest {
     engine = new Engine("tcp://127.0.0.1:" + server.getAddress().getPort());
     Task.Builder task = TestTasks.task("t1", spec -> spec.setImage("sha256:" + "a".repeat(64)).getInitBuilder().setValue(false))
         .addNetworks(RealEngine.network("n1", "net", "overlay"));
+    task.getStatusBuilder().setState(TaskState.PREPARING);
     DockerExecutorContext context = new DockerExecutorContext(engine,
         new ContainerEvents(engine, "", TaskLabels.TASK_ID, Runnable::run, () -> { }), Runnable::run, new LocalNetworks(engine),
-        Optional.empty(), Optional.empty(), Optional.empty(), false, Optional.empty(), Optional.empty(), new VolumeMoves(engine),
-        new ContainerDefaults(engine, "n1", () -> 0), new RuntimeCheck(engine, "n1", Runnable::run), Optional.empty(),
-        new HashSet<>());
+        Optional.empty(), Optional.empty(), Optional.empty(), false, Optional.empty(), Optional.empty(), new RecentAnswers<>(),
+        new VolumeMoves(engine), new ContainerDefaults(engine, "n1", () -> 0), new RuntimeCheck(engine, "n1", Runnable::run),
+        Optional.empty(), new HashSet<>());
     controller = new DockerController(TaskContainer.of(task.build(), true), null, null, null, context);
   }
 

@@ -179,6 +179,21 @@ class ImagesBetweenEnginesTest {
   }
 
   @Test
+  void imageThatWasLoadedOnTwoNodesIsFoundByItsDigestOnBoth() {
+    EngineImage.importInto(ENGINES.get("a"));
+    String archive = directory.path().resolve("loaded.tar").toString();
+    ENGINES.get("a").docker("save", "--output", archive, build("a", EngineImage.NAME, "myapp:1", 1)).orFail();
+    ENGINES.get("b").docker("load", "--input", archive).orFail();
+    ImageDescription onA = nodes.describe("a", "myapp:1", false);
+    String pinned = "myapp:1@" + onA.getDigest();
+
+    nodes.nodes.get("b").await(run("b", pinned), TaskState.RUNNING);
+
+    assertThat(nodes.describe("b", pinned, true).getId()).isEqualTo(onA.getId());
+    assertThat(nodes.sent).hasValue(0);
+  }
+
+  @Test
   void neededImageSurvivesTheEnginesPruning() {
     Engine engine = ENGINES.get("a");
     EngineImage.importInto(engine);

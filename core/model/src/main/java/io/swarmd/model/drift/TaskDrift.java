@@ -60,6 +60,9 @@ public final class TaskDrift {
         || (Completion.isConfirmed(task) && !ServiceOption.MAY_COMPLETE.isOn(service.getSpec()))) {
       return true;
     }
+    if (task.getSpec().equals(service.getSpec().getTask())) {
+      return false;
+    }
     TaskSpec asks = asked();
     TaskSpec has = plain(task.getSpec());
     if (asks.equals(has) || onlyPlacementDiffers(asks, has) && staysFit(task)) {

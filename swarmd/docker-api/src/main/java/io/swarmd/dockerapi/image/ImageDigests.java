@@ -68,9 +68,8 @@ public final class ImageDigests {
   private Reply find(Call call) {
     String name = call.variable("name");
     // The Engine alone does not know of images that came from a registry through another node.
-    Optional<ImageDescription> own = !ImageName.of(name).isPlain() ? Optional.empty() : engine.show("/images/" + name + "/json")
-        .flatMap(image -> findOnNodes(name, node.standing().nodeId()))
-        .filter(image -> !image.getFromRegistry() && !image.getTaggedBySwarmd());
+    Optional<ImageDescription> own = !ImageName.of(name).isPlain() ? Optional.empty()
+        : findOnNodes(name, node.standing().nodeId()).filter(image -> !image.getFromRegistry() && !image.getTaggedBySwarmd());
     if (own.isPresent()) {
       return reply(own.get(), Optional.empty());
     }

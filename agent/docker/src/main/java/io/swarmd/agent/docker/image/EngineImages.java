@@ -61,6 +61,10 @@ final class EngineImages {
   /** Finds an image by id, tag or digest. A digest overrides the rest of the reference. */
   Optional<JsonNode> find(String reference) {
     String digest = reference.substring(reference.indexOf('@') + 1);
+    Optional<JsonNode> known = Blob.isDigest(digest) ? saved.id(digest).flatMap(this::inspect) : Optional.empty();
+    if (known.isPresent()) {
+      return known;
+    }
     Optional<JsonNode> named = inspect(ID_PREFIX.matcher(reference).matches() ? reference + ":latest" : reference);
     if (named.isPresent() || !Blob.isDigest(digest)) {
       return named;
@@ -98,8 +102,28 @@ final class EngineImages {
 
   /** The image with this manifest, under any name. Engines use the manifest or config digest as its id. */
   Optional<String> idOf(Manifest manifest) {
-    return Stream.of(saved.id(manifest.digest()), Optional.of(manifest.configDigest()), Optional.of(manifest.digest()))
-        .flatMap(Optional::stream).filter(Blob::isDigest).flatMap(id -> inspect(id).stream()).map(EngineImages::id).findFirst();
+    Optional<JsonNode> found =
+        Stream.of(saved.id(manifest.digest()), Optional.of(manifest.configDigest()), Optional.of(manifest.digest()))
+            .flatMap(Optional::stream).filter(Blob::isDigest).flatMap(id -> inspect(id).stream()).findFirst();
+    found.ifPresent(image -> adopt(manifest, image));
+    return found.map(EngineImages::id);
+  }
+
+  /** An image that a user has loaded on several nodes must have the same digest on each, or it counts as missing. */
+  private void adopt(Manifest manifest, JsonNode image) {
+    if (manifest.isIndex() || saved.known(id(image)).isPresent()) {
+      return;
+    }
+    Set<String> own =
+        image.at("/RootFS/Layers").valueStream().map(JsonNode::asText).collect(Collectors.toCollection(HashSet::new));
+    own.add(id(image));
+    try {
+      if (own.equals(manifest.blobs().stream().map(Blob::digest).collect(Collectors.toSet()))) {
+        saved.remember(id(image), manifest);
+      }
+    } catch (IOException unwritten) {
+      log.debug("cannot record the digest of image {}", id(image), unwritten);
+    }
   }
 
   /** All images, in the short form of the Engine's list. */

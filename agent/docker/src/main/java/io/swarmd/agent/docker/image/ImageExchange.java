@@ -112,9 +112,12 @@ public final class ImageExchange implements AutoCloseable {
 
   /** The id of an image that another node or a manager described, if the Engine has it. */
   public Optional<String> localId(ImageDescription image) {
-    return Optional.of(image.getId()).filter(id -> !id.isEmpty()).flatMap(images::inspect).map(EngineImages::id)
-        .or(() -> image.getManifest().isEmpty() ? Optional.empty()
-            : images.idOf(new Manifest(image.getMediaType(), image.getManifest().toStringUtf8())));
+    Optional<String> byManifest = image.getManifest().isEmpty() ? Optional.empty()
+        : images.idOf(new Manifest(image.getMediaType(), image.getManifest().toStringUtf8()));
+    if (byManifest.isPresent() || image.getId().isEmpty()) {
+      return byManifest;
+    }
+    return images.inspect(image.getId()).map(EngineImages::id);
   }
 
   /**
