@@ -23,6 +23,7 @@ import io.swarmd.store.control.ObjectFailures;
 import io.swarmd.store.route.RouteTable;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -85,15 +86,21 @@ public final class Allocator implements ControlLoop {
 
   @Override
   public List<Unit> onCommit(ChangeSet committed, Instant now) {
-    if (committed.changes().stream().anyMatch(Allocator::isNewCluster)) {
-      return start(committed.after(), now);
+    boolean changesRoutes = false;
+    List<Message> overtaken = new ArrayList<>();
+    for (Change<?> change : committed.changes()) {
+      if (isNewCluster(change)) {
+        return start(committed.after(), now);
+      }
+      apply(change, now);
+      changesRoutes = changesRoutes || RouteTable.isChangedBy(change, committed.after());
+      if (overtakes(change)) {
+        overtaken.add(change.object());
+      }
     }
-    committed.changes().forEach(change -> apply(change, now));
-    if (committed.changes().stream().anyMatch(change -> RouteTable.isChangedBy(change, committed.after()))) {
+    if (changesRoutes) {
       allocation.routesChanged();
     }
-    List<Message> overtaken =
-        committed.changes().stream().filter(this::overtakes).<Message>map(Change::object).toList();
     overtaken.forEach(object -> observe(object, now));
     // Observed again, because one object may now have what another had taken for its proposal.
     overtaken.forEach(object -> observe(object, now));

@@ -65,8 +65,18 @@ public final class Feed {
     view = now;
     changes.forEach(history::add);
     forgetOldStarts();
-    List<Published> published = changes.stream().map(set -> new Published(set, Kinds.in(set))).toList();
-    return subscriptions.stream().filter(subscription -> subscription.offer(before, published)).toList();
+    // Loops over an array, because this runs for each watcher of each write.
+    Published[] published = new Published[changes.size()];
+    for (int at = 0; at < published.length; at++) {
+      published[at] = new Published(changes.get(at), Kinds.in(changes.get(at)));
+    }
+    List<FeedSubscription> waking = new ArrayList<>();
+    for (FeedSubscription subscription : subscriptions) {
+      if (subscription.offer(before, published)) {
+        waking.add(subscription);
+      }
+    }
+    return waking;
   }
 
   /** The state was replaced: watchers get this view, and the history is dropped. */

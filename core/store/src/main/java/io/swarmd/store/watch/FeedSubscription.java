@@ -72,7 +72,7 @@ final class FeedSubscription implements Subscription {
    *
    * @param before the state before the first change set
    */
-  boolean offer(StoreView before, List<Feed.Published> published) {
+  boolean offer(StoreView before, Feed.Published[] published) {
     boolean waking = false;
     StoreView state = before;
     for (Feed.Published next : published) {

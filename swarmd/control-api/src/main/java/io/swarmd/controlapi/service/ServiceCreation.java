@@ -26,6 +26,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.release.UpgradeGate;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -45,7 +46,7 @@ public final class ServiceCreation {
 
   public Function<StoreView, CompletableFuture<Function<Transaction, CreateServiceResponse>>> create(
       CreateServiceRequest request, ImageLookup images) {
-    ServiceSpec spec = request.getSpec();
+    ServiceSpec spec = withLabelMaps(request.getSpec());
     SpecRules.check(request.hasSpec(), spec);
     SpecRules.checkNewConstraints(spec, ServiceSpec.getDefaultInstance());
     Service.Builder asked = Service.newBuilder().setId(ObjectId.next(environment.random())).setSpec(RolloutTransitions.stored(spec))
@@ -84,6 +85,18 @@ public final class ServiceCreation {
                 .addAllWarnings(resolution.warning().stream().toList())).build();
       });
     };
+  }
+
+  /** A parsed message without labels allocates an empty map for each lookup, of which the loops make many. */
+  private static ServiceSpec withLabelMaps(ServiceSpec parsed) {
+    ServiceSpec.Builder spec = parsed.toBuilder();
+    if (parsed.hasAnnotations()) {
+      spec.getAnnotationsBuilder().putAllLabels(Map.of());
+    }
+    if (parsed.getTask().hasContainer()) {
+      spec.getTaskBuilder().getContainerBuilder().putAllLabels(Map.of());
+    }
+    return spec.build();
   }
 
   private static Service store(Transaction tx, Service service) {
