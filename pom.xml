@@ -582,7 +582,7 @@
               <groups>start-up-cache</groups>
               <!-- The summary of a run counts tests alone. -->
               <reportsDirectory>${project.build.directory}/start-up-cache-reports</reportsDirectory>
-              <redirectTestOutputToFile>true</redirectTestOutputToFile>
+              <redirectTestOutputToFile>false</redirectTestOutputToFile>
               <systemPropertyVariables>
                 <test.log>${project.build.directory}/start-up-cache.log</test.log>
                 <program.jar>${project.build.directory}/${project.build.finalName}.jar</program.jar>

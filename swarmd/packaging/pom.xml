@@ -105,7 +105,7 @@
         <configuration>
           <skipTests>false</skipTests>
           <test>StartUpCache</test>
-          <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <redirectTestOutputToFile>false</redirectTestOutputToFile>
           <systemPropertyVariables>
             <program.java>${program.home}/runtime/bin/java</program.java>
           </systemPropertyVariables>

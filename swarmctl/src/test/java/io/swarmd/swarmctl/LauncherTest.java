@@ -39,6 +39,44 @@ class LauncherTest {
     assertThat(new String(bash.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8)).contains("Using " + collector);
   }
 
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      --state-dir worker                     |         | worker
+      --log-level debug --state-dir=worker   |         | worker
+      -d worker                              | auto    | worker
+      --config-file saved.conf               |         | worker
+      --config-file=saved.conf -d manager    |         | manager
+      --state-dir new --join-addr 192.0.2.1  |         | manager
+      --state-dir worker                     | manager | manager
+      --state-dir manager                    | worker  | worker
+      --state-dir manager                    | tiny    | must be auto, worker, small-manager or manager, not 'tiny'
+      """)
+  void theStoredRoleChoosesTheProfile(String arguments, String setting, String expected, @TempDir Path root) throws IOException {
+    for (String role : List.of("worker", "manager")) {
+      Files.createFile(Files.createDirectories(root.resolve(role + "/certificates")).resolve("swarm-node.crt"));
+    }
+    Files.createDirectory(root.resolve("manager/raft"));
+    Files.writeString(root.resolve("saved.conf"), "\uFEFF--state-dir \"worker\" # moved\r\n#--state-dir manager\r\n");
+    ProcessBuilder bash = profileScript(root, "swarmd_profile " + arguments + "; echo $PROFILE");
+    bash.environment().put("SWARMD_JAVA_PROFILE", setting == null ? "" : setting);
+    assertThat(bash.start().inputReader().readLine()).endsWith(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', value = {"2014000|0-3|small", "4000000|2|small", "4000000|0-1|large", "4000000|0,2|large"})
+  void oneCoreOrTwoGigabytesAreSmall(int kib, String cores, String size, @TempDir Path proc) throws IOException {
+    Files.writeString(proc.resolve("meminfo"), "MemTotal:  " + kib + " kB\n");
+    Files.writeString(Files.createDirectory(proc.resolve("self")).resolve("status"),
+        "Name: sh\nCpus_allowed_list:\t" + cores + "\n");
+    assertThat(profileScript(proc, "swarmd_is_small_machine . && echo small || echo large").start().inputReader().readLine())
+        .isEqualTo(size);
+  }
+
+  private static ProcessBuilder profileScript(Path directory, String commands) {
+    return new ProcessBuilder("bash", "-euc", ". \"$0\"; " + commands, Checkout.file("bin/swarmd-profile.sh").toString())
+        .directory(directory.toFile()).redirectErrorStream(true);
+  }
+
   /** Java would start with the classes that the cache has of an earlier build. */
   @ParameterizedTest
   @CsvSource({"start/swarmctl.aot, swarmctl.aot", "swarmctl-1.jar, none", "lib/model.jar, none"})

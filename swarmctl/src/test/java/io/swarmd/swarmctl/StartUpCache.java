@@ -16,6 +16,7 @@ import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.NamedGenericResource;
 import io.swarmd.api.Network;
 import io.swarmd.api.Node;
+import io.swarmd.api.NodeDescription;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.NodeTLSInfo;
@@ -66,16 +67,18 @@ class StartUpCache {
       ControlGrpc.newBlockingStub(SocketConnection.connect(socket.toString())).listNodes(ListNodesRequest.getDefaultInstance());
       Stream<String> local = Stream.concat(deploys(), LINES.stream()).map(line -> "--socket " + socket + " " + line);
       List<String> lines = Stream.concat(local, FakeGateway.LINES.stream()).toList();
-      int code = PROGRAM.startTrainingRun(jar, TrainingRun.class.getName(), lines, gateway.environment()).waitFor();
-      assertThat(code).as("see rehearsal.log in target/start").isZero();
-      assertThat(jar.resolveSibling("start/rehearsal.log")).as("deploys train all of their steps").content()
+      Path start = PROGRAM.prepareTraining(jar);
+      ProcessBuilder training = PROGRAM.trainingRun(jar, "", TrainingRun.class.getName(), lines);
+      training.environment().putAll(gateway.environment());
+      assertThat(training.start().waitFor()).as("see swarmctl.log in " + start).isZero();
+      assertThat(start.resolve("swarmctl.log")).as("deploys train all of their steps").content()
           .containsSubsequence("Creating service shop_app", "converged", "shop_app is up to date", "converged");
       if (System.getProperty("program.java") != null) { // only packaging needs the list, for the client archive
         manager.control.services.removeIf(service -> !service.getId().equals("s")); // created ones share an id
         assertThat(PROGRAM.startListingRun(jar, TrainingRun.class.getName(), lines, gateway.environment()).waitFor()).isZero();
       }
     }
-    PROGRAM.installCache(jar);
+    PROGRAM.installCache(jar, "");
   }
 
   /** The first deploy of a stack, and one that changes nothing. */
@@ -108,6 +111,9 @@ class StartUpCache {
         .getEngineBuilder().setEngineVersion("1").putLabels("disk", "ssd")
         .addPlugins(PluginDescription.newBuilder().setType("Network").setName("overlay"));
     node.setRole(NodeRole.MANAGER).getDescriptionBuilder().setCanManage(true).setRelease(Release.CURRENT.number());
+    node.getTunnelBuilder();
+    node.getDescriptionBuilder().getTunnelBuilder();
+    node.getDescriptionBuilder().getNetworkBuilder();
     node.getManagerStatusBuilder().setLeader(true);
     node.getStatusBuilder().setAddr("127.0.0.1").setState(NodeStatus.State.READY);
     node.getCertificateBuilder().setCn("n").getStatusBuilder().setState(IssuanceStatus.State.ISSUED);
@@ -120,6 +126,8 @@ class StartUpCache {
 
   private static void fill(FakeControl control) {
     control.nodes.add(node());
+    control.nodes.add(node().toBuilder().setId("o").mergeDescription(NodeDescription.newBuilder().setHostname("beta").build())
+        .setRole(NodeRole.WORKER).clearManagerStatus().build());
     Service.Builder service = Service.newBuilder().setId("s");
     service.getSpecBuilder().getAnnotationsBuilder().setName("web");
     service.getSpecBuilder().getReplicatedBuilder().setReplicas(1);

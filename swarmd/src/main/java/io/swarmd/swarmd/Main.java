@@ -26,7 +26,6 @@ import io.swarmd.swarmd.leave.LeaveCommand;
 import io.swarmd.swarmd.machine.IdleMemory;
 import io.swarmd.swarmd.machine.LazyMBeans;
 import io.swarmd.swarmd.machine.OldGenerationGc;
-import io.swarmd.swarmd.machine.OptimizingCompiler;
 import io.swarmd.swarmd.machine.StartUpMemory;
 import io.swarmd.swarmd.node.Node;
 import io.swarmd.swarmd.remote.DialStdioCommand;
@@ -102,7 +101,6 @@ public final class Main {
   }
 
   private static int serve(String[] arguments) {
-    OptimizingCompiler.yieldToWork();
     LazyMBeans.use();
     HeadStart.begin();
     Options options = new Options();

@@ -22,13 +22,22 @@ final class Daemon implements AutoCloseable {
       .filter(entry -> !Path.of(entry).getFileName().toString().startsWith("swarmctl-"))
       .collect(Collectors.joining(File.pathSeparator));
 
+  private static final List<String> PASSED_PROPERTIES =
+      List.of("program.java", "start-up-cache.classes-only", "logback.configurationFile", "test.log");
+
   private final Path base;
   private final String name;
+  private final String host;
   private final int port;
   private Process process;
   private ManagedChannel channel;
 
   Daemon(Path base, String name) throws IOException {
+    this(base, name, "127.0.0.1");
+  }
+
+  Daemon(Path base, String name, String host) throws IOException {
+    this.host = host;
     this.base = base;
     this.name = name;
     this.port = Ports.free();
@@ -36,10 +45,21 @@ final class Daemon implements AutoCloseable {
 
   /** The program with these arguments. */
   static ProcessBuilder command(String... arguments) {
-    return new ProcessBuilder(Stream.concat(Stream.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(), "--enable-native-access=ALL-UNNAMED",
-        "--sun-misc-unsafe-memory-access=allow", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-        "-cp", CLASS_PATH, Main.class.getName()), Stream.of(arguments)).toList());
+    return new ProcessBuilder(java(Main.class, arguments));
+  }
+
+  /** Runs a class of the tests' class path, with the properties that the build has set. */
+  static List<String> java(Class<?> main, String... arguments) {
+    List<String> words = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "-XX:+UseSerialGC",
+        "-XX:TieredStopAtLevel=1", "-Djdk.virtualThreadScheduler.parallelism=32"));
+    if (main != Main.class) {
+      PASSED_PROPERTIES.stream().filter(name -> System.getProperty(name) != null)
+          .forEach(name -> words.add("-D" + name + "=" + System.getProperty(name)));
+    }
+    words.addAll(List.of("-cp", main == Main.class ? CLASS_PATH : System.getProperty("java.class.path"), main.getName()));
+    words.addAll(List.of(arguments));
+    return words;
   }
 
   /** Runs the program with flags. */
@@ -72,12 +92,12 @@ final class Daemon implements AutoCloseable {
     return base.resolve(name);
   }
 
-  private Path socket() {
+  Path socket() {
     return base.resolve(name + ".sock");
   }
 
   String address() {
-    return "127.0.0.1:" + port;
+    return host + ":" + port;
   }
 
   ControlGrpc.ControlBlockingStub control() {
@@ -93,9 +113,17 @@ final class Daemon implements AutoCloseable {
     process.destroyForcibly();
   }
 
-  /** Stops it, and returns its exit code. */
-  int end() throws InterruptedException {
+  /** Asks it to stop. */
+  void stop() {
     process.destroy();
+  }
+
+  /** Stops it, and returns its exit code; 0 if it was never started. */
+  int end() throws InterruptedException {
+    if (process == null) {
+      return 0;
+    }
+    stop();
     return process.waitFor();
   }
 

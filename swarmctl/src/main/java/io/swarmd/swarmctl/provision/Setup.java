@@ -128,6 +128,9 @@ final class Setup {
     String request = "{%s, \"RemoteAddrs\": [\"%s\"], \"JoinToken\": \"%s\"}"
         .formatted(addressFields(machine), swarm.joinAddress(), swarm.workerToken());
     entered(machine, shell(machine).call("join_swarm", swarm.id(), request));
+    if (machine.role() == MachinePlan.Role.WORKER) {
+      shell(machine).call("restart_as_worker");
+    }
   }
 
   /** Returns the id of the new node. */

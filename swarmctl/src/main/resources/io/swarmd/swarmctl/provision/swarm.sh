@@ -45,6 +45,13 @@ join_swarm() {
   [ "$state" != active ] || finish
 }
 
+# The daemon chooses its JVM's settings by the role that it has at its start.
+restart_as_worker() {
+  local end=$((SECONDS + 120))
+  quietly systemctl restart swarmd.service
+  while [ "$(node_state)" != active ] && [ $SECONDS -lt $end ]; do sleep 1; done
+}
+
 # Discards an attempt that never produced a working node.
 reset_node() {
   local response state

@@ -4,6 +4,7 @@ import io.swarmd.testtools.Checkout;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -26,14 +27,6 @@ public record BuiltProgram(Path root, String name, String options) {
 
   /** Limits its use of memory, because many programs share the machine with the tests. They share its disk too. */
   private static final String SMALL = "-XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xmx256m -Dswarmd.disk.never-nearly-full=true";
-  /**
-   * The training run is short, and must optimize its hot methods to record their profiles, even if the program's options delay
-   * that.
-   */
-  private static final List<String> EARLY_THRESHOLDS = List.of("-XX:Tier4InvocationThreshold=5000",
-      "-XX:Tier4MinInvocationThreshold=600", "-XX:Tier4CompileThreshold=15000", "-XX:Tier4BackEdgeThreshold=40000",
-      "-XX:Tier0InvokeNotifyFreqLog=7", "-XX:Tier0BackedgeNotifyFreqLog=10",
-      "-XX:Tier2InvokeNotifyFreqLog=7", "-XX:Tier2BackedgeNotifyFreqLog=11");
 
   /** A program of this version. */
   public BuiltProgram(String name) {
@@ -54,28 +47,42 @@ public record BuiltProgram(Path root, String name, String options) {
     return List.of("env", name.toUpperCase(Locale.ROOT) + "_JAVA_OPTS=" + options, root.resolve("bin").resolve(name).toString());
   }
 
-  /**
-   * Starts the program so that the JVM records the classes it loads and the profiles of their methods, and saves them when it
-   * ends. The output is written to {@code rehearsal.log} next to the cache.
-   */
-  public Process startTrainingRun(Path jar, String main, List<String> arguments) throws IOException {
-    return startTrainingRun(jar, main, arguments, Map.of());
-  }
-
-  /** The same with additional environment variables. */
-  public Process startTrainingRun(Path jar, String main, List<String> arguments, Map<String, String> variables)
-      throws IOException {
+  /** Call this once before a training. Returns the directory of the caches. */
+  public Path prepareTraining(Path jar) throws IOException {
     CacheableJars.prepare(jar.resolveSibling("lib"));
     NativeCode.unpack(jar.resolveSibling("lib"));
     Path start = Files.createDirectories(jar.resolveSibling("start"));
+    try (DirectoryStream<Path> unfinished = Files.newDirectoryStream(start, "*.new*")) {
+      for (Path file : unfinished) {
+        Files.delete(file);
+      }
+    }
+    return start;
+  }
+
+  /**
+   * Runs the program so that the JVM records the classes it loads and the profiles of their methods, and saves them when it ends.
+   * The output is written to a log next to the cache.
+   *
+   * @param profile of {@code swarmd}; empty for a program with one cache
+   */
+  public ProcessBuilder trainingRun(Path jar, String profile, String main, List<String> arguments) {
     List<String> command = new ArrayList<>(List.of(java(), "@" + root.resolve("bin").resolve(name + ".options")));
-    command.addAll(CLASSES_ONLY ? List.of("-XX:TieredStopAtLevel=1", "-XX:-AOTRecordTraining") : EARLY_THRESHOLDS);
+    if (!profile.isEmpty()) {
+      command.add("@" + root.resolve("bin").resolve(name + "-" + profile + ".options"));
+    }
+    if (CLASSES_ONLY) {
+      command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:-AOTRecordTraining"));
+    }
     command.addAll(List.of("-Djava.library.path=" + jar.resolveSibling("lib"),
-        "-XX:AOTCacheOutput=" + start.resolve("new.aot"), "-cp", jar.toString(), main));
+        "-XX:AOTCacheOutput=" + file(jar, profile, ".new"), "-cp", jar.toString(), main));
     command.addAll(arguments);
-    ProcessBuilder training = new ProcessBuilder(command);
-    training.environment().putAll(variables);
-    return training.redirectErrorStream(true).redirectOutput(start.resolve("rehearsal.log").toFile()).start();
+    return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(file(jar, profile, ".log").toFile());
+  }
+
+  /** Both profiles of a manager use the cache that is named after the program. */
+  private Path file(Path jar, String profile, String suffix) {
+    return jar.resolveSibling("start").resolve((profile.equals("worker") ? name + "-worker" : name) + suffix);
   }
 
   /** Starts a run that lists its classes in {@code start/classes.txt}. From that list, any JVM can create its own cache. */
@@ -93,24 +100,32 @@ public record BuiltProgram(Path root, String name, String options) {
    * Moves the recorded cache to where the program loads it. A program that starts meanwhile finds either the old or the new file
    * complete.
    */
-  public void installCache(Path jar) throws IOException {
-    Path start = jar.resolveSibling("start");
-    Files.move(start.resolve("new.aot"), start.resolve(name + ".aot"), StandardCopyOption.ATOMIC_MOVE,
+  public void installCache(Path jar, String profile) throws IOException {
+    Files.move(file(jar, profile, ".new"), file(jar, profile, ".aot"), StandardCopyOption.ATOMIC_MOVE,
         StandardCopyOption.REPLACE_EXISTING);
-    Files.writeString(start.resolve("java"), java() + "\n");
+    Files.writeString(jar.resolveSibling("start").resolve("java"), java() + "\n");
   }
 
   /**
    * The same as {@link #installCache}, for long-running programs. If a file was written in one piece, Linux loads it into memory
    * in large pieces as soon as one byte is read. Such pieces of 2 MiB, as the JVM writes them, use 25 MiB more than a node needs.
    * Reading smaller pieces takes a little longer.
+   *
+   * @return false if the training has not finished that cache
    */
-  public void installCacheInChunks(Path jar) throws IOException {
-    Path made = jar.resolveSibling("start").resolve("new.aot");
-    Path whole = Files.move(made, made.resolveSibling("whole.aot"), StandardCopyOption.REPLACE_EXISTING);
+  public boolean installCacheInChunks(Path jar, String profile) throws IOException {
+    Path made = file(jar, profile, ".new");
+    // Java deletes its recording once the cache is complete.
+    if (Files.deleteIfExists(file(jar, profile, ".new.config")) || Files.notExists(made)) {
+      Files.deleteIfExists(made);
+      Files.deleteIfExists(file(jar, profile, ".aot"));
+      return false;
+    }
+    Path whole = Files.move(made, file(jar, profile, ".new.whole"), StandardCopyOption.REPLACE_EXISTING);
     copyInChunks(whole, made);
     Files.delete(whole);
-    installCache(jar);
+    installCache(jar, profile);
+    return true;
   }
 
   private static void copyInChunks(Path from, Path to) throws IOException {
