@@ -61,7 +61,25 @@ public final class EngineMachine implements AutoCloseable {
 
   /** The process that is the node of the swarm. */
   public long nodePid() {
-    String program = withSwarmd ? "/java" : "/dockerd";
+    return pidOf(withSwarmd ? "/java" : "/dockerd");
+  }
+
+  public long enginePid() {
+    return pidOf("/dockerd");
+  }
+
+  /** Works once, on a node that is in a swarm. */
+  public void restartSwarmd() {
+    ProcessHandle stopped = ProcessHandle.of(nodePid()).orElseThrow();
+    stopped.destroy();
+    stopped.onExit().join();
+    List<String> state = docker(swarmSocket(), "info", "--format={{.Swarm.LocalNodeState}}");
+    List<String> tolerant = Stream.concat(Stream.of("sh", "-c", "\"$@\" 2> /dev/null || true", "sh"), state.stream()).toList();
+    Polling.until("the restart of " + name(), Duration.ofMillis(200), Duration.ofSeconds(60),
+        () -> Commands.run(tolerant).equals("active"));
+  }
+
+  private long pidOf(String program) {
     return process.descendants().filter(found -> found.info().command().orElse("").endsWith(program)).findFirst()
         .orElseThrow(() -> new BenchFailure("the node of " + name() + " has ended")).pid();
   }

@@ -147,6 +147,9 @@ public final class LocalManagers implements Managers {
       long before = seen.readyWorkers();
       LocalNode worker = add(workers, "w", joining(seen, JoinTokens::getWorker));
       Polling.until("a worker READY (log: " + worker.log() + ")", LOOK, START_LIMIT, () -> seen.readyWorkers() > before);
+      // Only now is its role stored, which chooses the JVM's settings.
+      worker.kill();
+      worker.restartWorker();
       return worker.pid();
     }
   }

@@ -82,6 +82,22 @@ final class LocalNode implements AutoCloseable {
     process.destroyForcibly();
   }
 
+  /** As {@link #restart}. A worker has no socket, so this waits for its log. */
+  void restartWorker() {
+    process.onExit().join();
+    long before = readyCount();
+    start();
+    Polling.until("the restart of " + state.getFileName(), POLL_INTERVAL, START_TIMEOUT, () -> readyCount() > before);
+  }
+
+  private long readyCount() {
+    try {
+      return Files.readAllLines(log()).stream().filter(line -> line.contains("node is ready")).count();
+    } catch (IOException unreadable) {
+      throw new BenchFailure("cannot read " + log(), unreadable);
+    }
+  }
+
   /** Starts the process again after it was killed. */
   void restart() {
     process.onExit().join();

@@ -56,6 +56,10 @@ final class ContainerSwarm implements Measured {
     manager.swarm("swarm", "init", "--advertise-addr", manager.address(), "--listen-addr", manager.address() + ":2377");
     worker.swarm("swarm", "join", "--advertise-addr", worker.address(), "--listen-addr", worker.address() + ":2377",
         "--token", manager.swarm("swarm", "join-token", "--quiet", "worker"), manager.address() + ":2377");
+    if (hasSwarmd) {
+      // As "swarmctl node add" does, for the JVM's settings of a worker.
+      worker.restartSwarmd();
+    }
     Polling.until("two nodes READY", POLL_INTERVAL, TIMEOUT,
         () -> manager.swarm("node", "ls", "--format={{.Status}}").equals("Ready\nReady"));
     manager.swarm("network", "create", "--driver=overlay", "net");
@@ -169,12 +173,12 @@ final class ContainerSwarm implements Measured {
     return (System.nanoTime() - start) / 1e9;
   }
 
-  long managerPid() {
-    return manager.nodePid();
+  EngineMachine manager() {
+    return manager;
   }
 
-  long workerPid() {
-    return worker.nodePid();
+  EngineMachine worker() {
+    return worker;
   }
 
   @Override

@@ -1,13 +1,14 @@
 package io.swarmd.bench.compare;
 
+import io.swarmd.bench.cluster.EngineMachine;
 import io.swarmd.bench.cluster.Polling;
 import io.swarmd.bench.measure.ProcessUse;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** What swarms use while little or nothing happens. */
 final class IdleCosts {
@@ -29,17 +30,44 @@ final class IdleCosts {
 
   /** Both sides idle at the same time. */
   private static void secondMinute(Trial trial, Turns<ContainerSwarm> turns) {
-    Map<Long, Double> before = new HashMap<>();
+    Map<Long, Counters> before = new HashMap<>();
     Polling.pause(minute(trial));
-    turns.warmUp(swarm -> List.of(swarm.managerPid(), swarm.workerPid()).forEach(pid -> before.put(pid, cpuSeconds(pid))));
+    turns.warmUp(swarm -> Stream.of(swarm.manager(), swarm.worker())
+        .forEach(machine -> before.put(machine.pid(), Counters.of(machine))));
     Polling.pause(minute(trial));
-    turns.each(EnumSet.range(Row.IDLE_MANAGER_CPU, Row.IDLE_WORKER_MEMORY), swarm -> {
-      long manager = swarm.managerPid();
-      long worker = swarm.workerPid();
-      return Map.of(Row.IDLE_MANAGER_CPU, cpuSeconds(manager) - before.get(manager),
-          Row.IDLE_WORKER_CPU, cpuSeconds(worker) - before.get(worker),
-          Row.IDLE_MANAGER_MEMORY, Subject.Programs.mib(manager), Row.IDLE_WORKER_MEMORY, Subject.Programs.mib(worker));
+    turns.each(EnumSet.range(Row.IDLE_MANAGER_CPU, Row.IDLE_WORKER_ANONYMOUS), swarm -> {
+      Counters manager = Counters.of(swarm.manager()).since(before.get(swarm.manager().pid()));
+      Counters worker = Counters.of(swarm.worker()).since(before.get(swarm.worker().pid()));
+      long managerPid = swarm.manager().nodePid();
+      long workerPid = swarm.worker().nodePid();
+      return Map.of(Row.IDLE_MANAGER_CPU, manager.cpuSeconds(), Row.IDLE_WORKER_CPU, worker.cpuSeconds(),
+          Row.IDLE_MANAGER_MEMORY, Subject.Programs.mib(managerPid), Row.IDLE_WORKER_MEMORY, Subject.Programs.mib(workerPid),
+          Row.IDLE_MANAGER_CPU_RATIO, manager.timesEngine(), Row.IDLE_WORKER_CPU_RATIO, worker.timesEngine(),
+          Row.IDLE_MANAGER_WAKE_UPS, manager.wakeUps(), Row.IDLE_WORKER_WAKE_UPS, worker.wakeUps(),
+          Row.IDLE_MANAGER_ANONYMOUS, ProcessUse.anonymousMib(managerPid),
+          Row.IDLE_WORKER_ANONYMOUS, ProcessUse.anonymousMib(workerPid));
     });
+  }
+
+  /** Of a machine's node, and of its Engine. */
+  private record Counters(double cpuSeconds, double wakeUps, double engineCpuSeconds) {
+
+    /** The resolution of CPU times. */
+    private static final double TICK_SECONDS = 0.01;
+
+    static Counters of(EngineMachine machine) {
+      return new Counters(IdleCosts.cpuSeconds(machine.nodePid()), (double) ProcessUse.wakeUps(machine.nodePid()),
+          IdleCosts.cpuSeconds(machine.enginePid()));
+    }
+
+    Counters since(Counters earlier) {
+      return new Counters(cpuSeconds - earlier.cpuSeconds, wakeUps - earlier.wakeUps,
+          engineCpuSeconds - earlier.engineCpuSeconds);
+    }
+
+    double timesEngine() {
+      return cpuSeconds / Math.max(TICK_SECONDS, engineCpuSeconds);
+    }
   }
 
   static void ofCrashLoop(Trial trial) {

@@ -76,7 +76,7 @@ record Subject(Set<Row> rows, Consumer<Trial> measure) {
     private static void first(Turns<ContainerSwarm> turns) {
       // Otherwise the last swarm created would be measured while still initializing.
       Programs.settle();
-      turns.measure(Row.MEMORY_BESIDE_ENGINE, swarm -> Programs.mib(swarm.workerPid()));
+      turns.measure(Row.MEMORY_BESIDE_ENGINE, swarm -> Programs.mib(swarm.worker().nodePid()));
       turns.measure(Row.FIRST_SERVICE, swarm -> swarm.create("first", ON_WORKER));
     }
 

@@ -1,5 +1,6 @@
 package io.swarmd.bench.measure;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -37,6 +38,28 @@ public record ProcessUse(double cpuSeconds, long residentKib, long peakKib) {
     } catch (IOException gone) {
       throw new IllegalArgumentException("there is no process " + pid + " to measure", gone);
     }
+  }
+
+  /** The resident memory that is in no file. */
+  public static double anonymousMib(long pid) {
+    try {
+      return kib(Files.readAllLines(Path.of("/proc", Long.toString(pid), "status")), "RssAnon:") / 1024.0;
+    } catch (IOException gone) {
+      throw new UncheckedIOException(gone);
+    }
+  }
+
+  /** How often the present threads of a process were given a processor. */
+  public static long wakeUps(long pid) {
+    long sum = 0;
+    for (File thread : new File("/proc/" + pid + "/task").listFiles()) {
+      try {
+        sum += Long.parseLong(Files.readString(thread.toPath().resolve("schedstat")).strip().replaceFirst(".* ", ""));
+      } catch (IOException ended) {
+        // It no longer counts.
+      }
+    }
+    return sum;
   }
 
   /** The usage of this process. */
