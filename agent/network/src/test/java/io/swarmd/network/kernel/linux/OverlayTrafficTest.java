@@ -3,6 +3,7 @@ package io.swarmd.network.kernel.linux;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.model.address.IpAddress;
+import io.swarmd.network.kernel.EchoSocket;
 import io.swarmd.network.kernel.Forwarding;
 import io.swarmd.network.kernel.KernelObject;
 import io.swarmd.network.kernel.Link;
@@ -10,6 +11,7 @@ import io.swarmd.network.kernel.LinkAddress;
 import io.swarmd.network.kernel.MacAddress;
 import io.swarmd.network.kernel.Neighbour;
 import io.swarmd.network.kernel.NetworkNamespace;
+import io.swarmd.network.kernel.TrafficTap;
 import io.swarmd.network.kernel.Vxlan;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -18,6 +20,8 @@ import java.nio.channels.DatagramChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -110,6 +114,32 @@ class OverlayTrafficTest {
     reaches(nodes[0], nodes[1], nodes[0].ipv4(), nodes[1].ipv4());
     reaches(nodes[0], nodes[1], nodes[0].ipv6(), nodes[1].ipv6());
     assertThat(nodes[0].network().read()).containsAll(nodes[0].wayTo(nodes[1]));
+  }
+
+  @Test
+  void tapNoticesOutgoingPacketsOfProgramsButNoProbes() throws IOException {
+    Node[] nodes = nodes();
+    Node here = nodes[0];
+    Node there = nodes[1];
+    here.network().change(List.of(), here.wayTo(there));
+    there.network().change(List.of(), there.wayTo(here));
+    reaches(here, there, here.ipv4(), there.ipv4());
+    try (TrafficTap tap = here.network().trafficTap("vx0"); EchoSocket probes = here.network().echoSocket("vx0")) {
+      CompletableFuture<Void> first = tap.nextPacket();
+      probes.send(new EchoSocket.Host(here.ipv4(), here.mac()), new EchoSocket.Host(there.ipv4(), there.mac()), 100, 1);
+      Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> !probes.receive().isEmpty());
+      reaches(there, here, there.ipv4(), here.ipv4());
+      assertThat(tap.takePackets()).isFalse();
+      assertThat(first).isNotDone();
+
+      for (Function<Node, IpAddress> family : List.<Function<Node, IpAddress>>of(Node::ipv4, Node::ipv6)) {
+        CompletableFuture<Void> next = tap.nextPacket();
+        reaches(here, there, family.apply(here), family.apply(there));
+        assertThat(next).succeedsWithin(Duration.ofSeconds(60));
+        assertThat(tap.takePackets()).isTrue();
+        assertThat(tap.takePackets()).isFalse();
+      }
+    }
   }
 
   /**
