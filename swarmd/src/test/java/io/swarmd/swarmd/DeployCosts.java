@@ -48,7 +48,10 @@ final class DeployCosts {
     SampleStack stack = new SampleStack(manager, docker, base);
     BudgetsTest.report("Engine requests for a first deploy", countRequests(stack));
     // A node also has work of its own after a deploy, such as saving images for rollbacks. That misses one of three.
-    long fewest = Math.min(countRequests(stack), Math.min(countRequests(stack), countRequests(stack)));
+    long fewest = Long.MAX_VALUE;
+    for (int deploy = 0; deploy < 3; deploy++) {
+      fewest = Math.min(fewest, countRequests(stack));
+    }
     BudgetsTest.report("Engine requests for an unchanged deploy", fewest);
 
     String token = manager.control().listClusters(ListClustersRequest.getDefaultInstance()).getClusters(0).getRootCa()
