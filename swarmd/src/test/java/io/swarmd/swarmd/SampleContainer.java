@@ -109,8 +109,9 @@ final class SampleContainer {
 
   static JsonNode callPlugin(String method, JsonNode call) throws IOException {
     try (SocketChannel plugin = SocketChannel.open(PLUGIN)) {
-      String request = "POST /NetworkDriver.%s HTTP/1.1\r\nHost: plugin\r\nContent-Length: %d\r\n\r\n%s";
-      plugin.write(StandardCharsets.UTF_8.encode(request.formatted(method, call.toString().length(), call)));
+      String request = "POST /NetworkDriver.%s HTTP/1.1\r\nHost: plugin\r\nContent-Length: %d\r\n\r\n%s"
+          .formatted(method, call.toString().length(), call);
+      plugin.write(StandardCharsets.UTF_8.encode(request));
       plugin.shutdownOutput();
       String response = new String(Channels.newInputStream(plugin).readAllBytes(), StandardCharsets.UTF_8);
       return JSON.readTree(response.substring(response.indexOf("\r\n\r\n")));

@@ -33,10 +33,6 @@ final class SampleEngine implements AutoCloseable {
 
   private static final JsonMapper JSON = new JsonMapper();
   private static final String NOT_FOUND = "{\"message\": \"not found\"}";
-  private static final String INFO = """
-      {"Name": "%s", "OSType": "linux", "Architecture": "x86_64", "NCPU": 2, "MemTotal": 1073741824, "ServerVersion": "28.5.2",
-       "Labels": [], "Plugins": {"Network": ["bridge"], "Volume": ["local"]}, "Runtimes": {"runc": {"path": "runc"}},
-       "DockerRootDir": "%s", "Swarm": {"LocalNodeState": "inactive"}}""";
 
   private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
   private final Path directory;
@@ -120,7 +116,7 @@ final class SampleEngine implements AutoCloseable {
       switch (path) {
         case "/_ping", "/images/create" -> respond(call, 200, "{\"status\": \"Status: Image is up to date\"}");
         case "/version" -> respond(call, 200, "{\"ApiVersion\": \"1.51\", \"MinAPIVersion\": \"1.24\"}");
-        case "/info" -> respond(call, 200, INFO.formatted(directory.getFileName(), directory));
+        case "/info" -> respond(call, 200, info());
         case "/plugins", "/containers/json", "/images/json" -> respond(call, 200, "[]");
         case "/networks" -> respond(call, 200, networks.values().toString());
         case "/volumes" -> respond(call, 200, "{\"Volumes\": " + volumes.values() + "}");
@@ -132,6 +128,14 @@ final class SampleEngine implements AutoCloseable {
     } catch (Exception failure) {
       respond(call, 500, JSON.createObjectNode().put("message", failure.toString()).toString());
     }
+  }
+
+  private String info() {
+    return """
+        {"Name": "%s", "OSType": "linux", "Architecture": "x86_64", "NCPU": 2, "MemTotal": 1073741824,
+         "ServerVersion": "28.5.2", "Labels": [],
+         "Plugins": {"Network": ["bridge"], "Volume": ["local"]}, "Runtimes": {"runc": {"path": "runc"}},
+         "DockerRootDir": "%s", "Swarm": {"LocalNodeState": "inactive"}}""".formatted(directory.getFileName(), directory);
   }
 
   private void watch(HttpExchange call) throws IOException {
@@ -215,7 +219,7 @@ final class SampleEngine implements AutoCloseable {
 
   private synchronized void changed(HttpExchange call, SampleContainer container) throws IOException {
     String event = "{\"Type\": \"container\", \"time\": 1, \"Actor\": {\"Attributes\": " + container.labels() + "}}\n";
-    for (OutputStream watcher : watchers) {
+    for (OutputStream watcher : List.copyOf(watchers)) {
       try {
         watcher.write(event.getBytes(StandardCharsets.UTF_8));
         watcher.flush();

@@ -17,17 +17,21 @@ record SampleStack(Daemon manager, DockerSocket docker, Path directory) {
 
   private static final String WITHOUT_NETWORKS = """
       services:
-        web: {image: "web:1", network_mode: host, environment: [VERSION=%d], deploy: {replicas: 2, update_config: {monitor: 1s}}}
+        web:
+          image: web:1
+          network_mode: host
+          environment: [VERSION=NUMBER]
+          deploy: {replicas: 2, update_config: {monitor: 1s}}
       """;
   private static final String WITH_NETWORKS = """
       services:
         web:
           image: web:1
           ports: ["8080:80"]
-          environment: [VERSION=%d]
+          environment: [VERSION=NUMBER]
           depends_on: [db]
           deploy: {replicas: 2, update_config: {monitor: 1s, parallelism: 0}}
-          %s
+          ROUTE
         db:
           image: web:1
           volumes: ["data:/data"]
@@ -41,8 +45,8 @@ record SampleStack(Daemon manager, DockerSocket docker, Path directory) {
   void deployAndUpdate(boolean hasNetworks) throws IOException, InterruptedException {
     Files.writeString(directory.resolve("password"), "sample");
     String route = hasHaproxy() ? "x-route: \"shop.test:80 plain\"" : "";
-    for (int version : new int[] {1, 1, 2}) {
-      deploy(hasNetworks ? WITH_NETWORKS.formatted(version, route) : WITHOUT_NETWORKS.formatted(version));
+    for (String version : List.of("1", "1", "2")) {
+      deploy((hasNetworks ? WITH_NETWORKS : WITHOUT_NETWORKS).replace("NUMBER", version).replace("ROUTE", route));
     }
     swarmctl("status");
   }
