@@ -35,6 +35,8 @@ class DisasterRecoverySoakTest {
 
   private static final ManualPage PAGE = new ManualPage("docs/operate/all-machines-lost.md");
   private static final String S3 = "http://198.51.100.9:18633";
+  /** The first four bytes of PUT, POST and DELETE. */
+  private static final String WRITING_METHODS = "0x50555420, 0x504f5354, 0x44454c45";
   private static final String SQL = " task exec shop_db.1 sh -c 'psql -At -U $POSTGRES_USER $POSTGRES_DB -c \"%s\"'";
   private static final String RESTORE = "swarmctl cluster restore --yes ";
 
@@ -135,17 +137,17 @@ class DisasterRecoverySoakTest {
   @Test
   @Order(3)
   void drillWritesNothingToTheTarget() {
-    // Only the drill can use the target meanwhile, and only for reading.
-    LAPTOP.run("nft 'table ip s3 { chain input { type filter hook input priority 0; ip saddr " + server(1).address()
-        + " tcp dport 18633 reject; }; }'");
-    String writes = "cat /srv/s3/shop-backups*.idx | cksum";
-    String before = LAPTOP.run(writes);
+    // The original swarm keeps writing, and the server deletes files late. So this counts the drill's requests by their method.
+    LAPTOP.run("nft 'table ip s3 { chain input { type filter hook input priority 0; ip saddr " + server(4).address()
+        + " tcp dport 18633 @ih,0,32 { " + WRITING_METHODS + " } counter; }; }'");
 
     assertThat(type(PAGE.block("--drill").replace("restore ", "restore --yes "))).contains("and its services run");
 
     assertShopIsBack("swarmctl --context drill", 4, "1");
     assertThat(fails("swarmctl --context drill stack backup shop")).contains("target offsite is read-only");
-    assertThat(LAPTOP.run(writes)).isEqualTo(before);
+    assertThat(LAPTOP.run("nft list table ip s3")).contains("counter packets 0 ");
+    server(4).run("curl -s -X PUT " + S3 + "/probe");
+    assertThat(LAPTOP.run("nft list table ip s3")).as("after a write").doesNotContain("counter packets 0 ");
     assertThat(type(NODES)).isEqualTo("m1 Ready manager");
     LAPTOP.run("nft delete table ip s3");
     server(4).run("swarmd leave --force; docker -c default system prune --all --force; docker -c default volume prune -af");
