@@ -57,6 +57,7 @@ final class SampleContainer {
 
   String json(String imageId) {
     ObjectNode networks = JSON.createObjectNode();
+    networks.putObject(request.at("/HostConfig/NetworkMode").asText());
     endpoints().forEach(endpoint -> networks.putObject(endpoint.getKey()));
     return """
         {"Id": "%s", "Image": "%s", "Config": %s, "Mounts": [], "HostConfig": %s,

@@ -134,7 +134,7 @@ final class SampleEngine implements AutoCloseable {
     return """
         {"Name": "%s", "OSType": "linux", "Architecture": "x86_64", "NCPU": 2, "MemTotal": 1073741824,
          "ServerVersion": "28.5.2", "Labels": [],
-         "Plugins": {"Network": ["bridge"], "Volume": ["local"]}, "Runtimes": {"runc": {"path": "runc"}},
+         "Plugins": {"Network": ["bridge", "host"], "Volume": ["local"]}, "Runtimes": {"runc": {"path": "runc"}},
          "DockerRootDir": "%s", "Swarm": {"LocalNodeState": "inactive"}}""".formatted(directory.getFileName(), directory);
   }
 
