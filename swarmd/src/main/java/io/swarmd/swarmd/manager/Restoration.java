@@ -65,8 +65,9 @@ public record Restoration(ImportedCluster origin, String address) {
     SecureRandom random = new SecureRandom();
     NodeCredentials self = credentials(directory, cluster, random, now);
     ImportMarker marker = new ImportMarker(directory.path());
-    marker.create(directory.certificates().hasNode());
+    boolean hasCertificates = directory.certificates().hasNode();
     try {
+      marker.create(hasCertificates);
       KeyRing ring = KeyRing.create();
       layOut(directory, contents, self, ring, random);
       CertificateFiles files = directory.certificates();
@@ -76,6 +77,9 @@ public record Restoration(ImportedCluster origin, String address) {
     } catch (RuntimeException failure) {
       // Remaining files would block the next try.
       marker.rollBack();
+      if (!hasCertificates) {
+        directory.erase();
+      }
       throw failure;
     }
     marker.delete();
