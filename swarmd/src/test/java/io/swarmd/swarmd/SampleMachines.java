@@ -16,7 +16,8 @@ import java.util.Optional;
  */
 final class SampleMachines implements AutoCloseable {
 
-  private static final String OWN_NAMESPACES = "PATH=$PATH:/usr/sbin:/sbin; mount -t tmpfs tmpfs /run; ip link set lo up; ";
+  private static final String OWN_NAMESPACES =
+      "PATH=$PATH:/usr/sbin:/sbin; mount -t tmpfs tmpfs /run; mount -t tmpfs tmpfs /dev/shm; ip link set lo up; ";
   private static final String FEATURES = "ip link add type veth; ip link add type vxlan id 1 dstport 4789; "
       + "nft 'add table ip t; add chain ip t c { type nat hook postrouting priority 0; masquerade; }'";
 

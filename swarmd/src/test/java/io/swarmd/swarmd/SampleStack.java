@@ -44,15 +44,17 @@ record SampleStack(Daemon manager, DockerSocket docker, Path directory) {
   /** Deploys it, deploys it unchanged, and updates it. */
   void deployAndUpdate(boolean hasNetworks) throws IOException, InterruptedException {
     Files.writeString(directory.resolve("password"), "sample");
-    String route = hasHaproxy() ? "x-route: \"shop.test:80 plain\"" : "";
+    String route = hasNetworks && canRunProxy() ? "x-route: \"shop.test:80 plain\"" : "";
     for (String version : List.of("1", "1", "2")) {
       deploy((hasNetworks ? WITH_NETWORKS : WITHOUT_NETWORKS).replace("NUMBER", version).replace("ROUTE", route));
     }
     swarmctl("status");
   }
 
-  private static boolean hasHaproxy() {
-    return Stream.of(System.getenv("PATH").split(File.pathSeparator))
+  /** HAProxy changes to another user, and a user namespace has only one. */
+  private static boolean canRunProxy() throws IOException {
+    boolean hasAllUsers = Files.readString(Path.of("/proc/self/uid_map")).contains(" 4294967295");
+    return hasAllUsers && Stream.of(System.getenv("PATH").split(File.pathSeparator))
         .anyMatch(each -> Files.isExecutable(Path.of(each, "haproxy")));
   }
 

@@ -17,7 +17,7 @@ import java.time.Duration;
 /** Measures for {@link BudgetsTest} what a manager allocates. It needs a JVM of its own, without the optimizing compiler. */
 final class WriteCosts {
 
-  private static final int CREATES = Integer.getInteger("creates", 1000);
+  private static final int CREATES = 1000;
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   private WriteCosts() {}
@@ -35,8 +35,11 @@ final class WriteCosts {
     System.exit(0);
   }
 
+  /** Without the client, and without the history, whose samples depend on how long the writes take. */
   private static long allocatedByOtherThreads() {
-    return THREADS.getTotalThreadAllocatedBytes() - THREADS.getCurrentThreadAllocatedBytes();
+    long ofHistory = Thread.getAllStackTraces().keySet().stream().filter(thread -> thread.getName().equals("history"))
+        .mapToLong(thread -> THREADS.getThreadAllocatedBytes(thread.threadId())).sum();
+    return THREADS.getTotalThreadAllocatedBytes() - THREADS.getCurrentThreadAllocatedBytes() - ofHistory;
   }
 
   private static void createServices(LocalSwarm swarm, String prefix) {
