@@ -65,9 +65,17 @@ public final class OutputCapture implements AutoCloseable {
    * Copies new output.
    *
    * @param last whether the process has ended; an incomplete last line is then copied, too
-   * @return false if nothing was new, and another call would do nothing until the process writes
    */
-  public synchronized boolean take(boolean last) {
+  public void take(boolean last) {
+    copy(last);
+  }
+
+  /** Copies new output of a running process. Returns false if another call would do nothing until the process writes. */
+  public boolean takeAny() {
+    return copy(false);
+  }
+
+  private synchronized boolean copy(boolean last) {
     if (closed) {
       return false;
     }

@@ -402,7 +402,7 @@ final class ProcessController implements TaskController {
         // The first check follows the watch, in case the pid belongs to another process by now.
         boolean isFinished = end.isFinished();
         while (!ended.isDone() && !isFinished) {
-          boolean isFlowing = output.take(false);
+          boolean isFlowing = output.takeAny();
           if (isFlowing || exit.isDone() || !awaitOutput(ended, exit)) {
             pause();
           }
@@ -416,7 +416,7 @@ final class ProcessController implements TaskController {
     /** Blocks until the process writes or ends. Returns false at once if that cannot be watched. */
     private boolean awaitOutput(CompletableFuture<Void> ended, CompletableFuture<Void> exit) throws InterruptedException {
       Optional<CompletableFuture<Void>> written = FileWrites.watch(directory.path());
-      if (written.isEmpty() || supervisorExit.isDone() || output.take(false)) {
+      if (written.isEmpty() || supervisorExit.isDone() || output.takeAny()) {
         return false;
       }
       try {
