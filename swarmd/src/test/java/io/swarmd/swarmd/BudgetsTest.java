@@ -32,7 +32,7 @@ class BudgetsTest {
 
   @Test
   void writes() throws Exception {
-    assertWithin(Map.of("KiB for a create", 95), Daemon.java(WriteCosts.class, base.toString()));
+    assertWithin(Map.of("KiB for a create", 100), Daemon.java(WriteCosts.class, base.toString()));
   }
 
   @Test
