@@ -161,7 +161,7 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
    */
   public <T> T whenUnlocked(Work<T> work) throws IOException {
     return retryWhileLocked(() -> {
-      awaitUnlocked();
+      runOnce(List.of("list", "keys"));
       return work.run();
     });
   }
@@ -256,6 +256,10 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
     });
   }
 
+  private void runOnce(List<String> arguments) throws IOException {
+    new ResticProcess(this, builder(arguments)).run(Optional.empty(), OutputStream.nullOutputStream());
+  }
+
   private <T> T retryWhileLocked(Work<T> work) throws IOException {
     long start = System.nanoTime();
     for (boolean first = true; ; first = false) {
@@ -267,7 +271,7 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
         }
       }
       // Removes only stale locks, such as that of a restic which was killed with swarmd.
-      new ResticProcess(this, builder(List.of("unlock"))).run(Optional.empty(), OutputStream.nullOutputStream());
+      runOnce(List.of("unlock"));
       if (!first) {
         pause();
       }
