@@ -14,6 +14,7 @@ import io.swarmd.model.node.NodeName;
 import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.resource.GenericResources;
+import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.scheduler.filter.Filters;
 import io.swarmd.scheduler.filter.JobFilter;
@@ -41,6 +42,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.access.Teams;
 import io.swarmd.store.control.ObjectFailures;
+import io.swarmd.store.home.GroupNodes;
 import io.swarmd.store.state.StoreState;
 import java.time.Duration;
 import java.time.Instant;
@@ -100,6 +102,15 @@ public final class Scheduler implements ControlLoop {
   public Interest interest() {
     return Interest.in(Table.NODE, Table.SERVICE, Table.TASK, Table.VOLUME, Table.RESOURCE)
         .lookingUp(Table.NETWORK, Table.EXTENSION);
+  }
+
+  /** A new service has no tasks yet. Only its mode and its group must be known before they come. */
+  @Override
+  public boolean isWokenBy(Change<?> change, StoreView after) {
+    if (change instanceof Change.Created<?>(var _, Service service)) {
+      return Sticky.of(service.getSpec()) != Sticky.OFF || GroupNodes.keyOf(change).isPresent();
+    }
+    return true;
   }
 
   @Override

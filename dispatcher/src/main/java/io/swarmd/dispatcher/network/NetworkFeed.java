@@ -1,5 +1,9 @@
 package io.swarmd.dispatcher.network;
 
+import io.swarmd.api.Resource;
+import io.swarmd.api.Secret;
+import io.swarmd.api.Service;
+import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.dispatcher.stream.OpenStream;
@@ -148,7 +152,13 @@ public final class NetworkFeed {
 
     @Override
     public boolean isWokenBy(Change<?> change, StoreView after) {
-      return (change.table() != Table.SECRET && change.table() != Table.RESOURCE) || ProxyItems.areChangedBy(change, after);
+      return switch (change.object()) {
+        case Task _ -> change.wasOrIs(Task.class, task -> !task.getNodeId().isEmpty());
+        case Service service when change instanceof Change.Created<?> && !service.hasEndpoint() && !service.hasRollout() ->
+            ProxyItems.areChangedBy(change, after);
+        case Secret _, Resource _ -> ProxyItems.areChangedBy(change, after);
+        default -> true;
+      };
     }
 
     @Override

@@ -9,6 +9,9 @@ import io.swarmd.api.Network;
 import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
+import io.swarmd.model.route.RouteProxy;
+import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
@@ -137,8 +140,18 @@ public final class Allocator implements ControlLoop {
 
   @Override
   public boolean isWokenBy(Change<?> change, StoreView after) {
+    if (change instanceof Change.Updated<?>(var _, Task task, Task old)) {
+      return !keepsAllocation(old, task);
+    }
     return change.table() == Table.SECRET ? RouteTable.isChangedBy(change, after)
         : change.table() != Table.RESOURCE || Teams.changesPolicy(change);
+  }
+
+  /** Most changes of a task are steps of its start or stop. A proxy is decided again at each. */
+  private static boolean keepsAllocation(Task old, Task task) {
+    return TaskStates.observed(old) != TaskState.NEW_VALUE && TaskStates.terminal(old) == TaskStates.terminal(task)
+        && old.getNodeId().equals(task.getNodeId()) && old.getNetworksList().equals(task.getNetworksList())
+        && !RouteProxy.is(task);
   }
 
   private void apply(Change<?> change, Instant now) {

@@ -10,6 +10,7 @@ class SimulatedBudgetsTest {
 
   private static final int MAX_ENTRIES_FOR_A_TASK = 8;
   private static final int MAX_EVENTS_IN_AN_IDLE_MINUTE = 175;
+  private static final int MAX_EVENTS_FOR_A_SERVICE = 210;
 
   private final OutageCluster swarm = new OutageCluster(1, 1, 1);
 
@@ -35,14 +36,32 @@ class SimulatedBudgetsTest {
     swarm.converge();
     swarm.advance(120);
     long version = swarm.view().version();
-    long end = swarm.environment.monotonicNanos() + Duration.ofMinutes(10).toNanos();
 
+    int events = eventsIn(Duration.ofMinutes(10));
+
+    assertThat(events / 10).isLessThanOrEqualTo(MAX_EVENTS_IN_AN_IDLE_MINUTE);
+    assertThat(swarm.view().version()).as("the store's version").isEqualTo(version);
+  }
+
+  @Test
+  void wakeUpsAndMessagesUntilANewServiceRuns() {
+    swarm.create("first", _ -> { });
+    swarm.converge();
+    swarm.advance(60);
+
+    swarm.create("web", _ -> { });
+    int events = eventsIn(Duration.ofSeconds(10));
+
+    assertThat(swarm.running("web")).hasSize(1);
+    assertThat(events).isLessThanOrEqualTo(MAX_EVENTS_FOR_A_SERVICE);
+  }
+
+  private int eventsIn(Duration time) {
+    long end = swarm.environment.monotonicNanos() + time.toNanos();
     int events = 0;
     while (swarm.environment.monotonicNanos() < end && swarm.environment.step()) {
       events++;
     }
-
-    assertThat(events / 10).isLessThanOrEqualTo(MAX_EVENTS_IN_AN_IDLE_MINUTE);
-    assertThat(swarm.view().version()).as("the store's version").isEqualTo(version);
+    return events;
   }
 }

@@ -79,14 +79,18 @@ public final class TaskReaper extends Reconciler<TaskReaper.Key> {
   }
 
   @Override
-  protected void changed(Change<?> change, StoreView after, Instant now) {
+  public boolean isWokenBy(Change<?> change, StoreView after) {
     if (change instanceof Change.Deleted<?> || !(change.object() instanceof Task task)) {
-      return;
+      return false;
     }
-    if (ended(task)) {
-      gather(new Key.Ended(task.getId()), now);
-    } else if (change instanceof Change.Created<?> || deletable(task, new Iteration(task.getJobIteration())) && !TaskStates.wanted(task)) {
-      gather(new Key.History(Slots.of(task, after)), now);
+    return change instanceof Change.Created<?> || ended(task)
+        || (!TaskStates.wanted(task) && deletable(task, new Iteration(task.getJobIteration())));
+  }
+
+  @Override
+  protected void changed(Change<?> change, StoreView after, Instant now) {
+    if (isWokenBy(change, after) && change.object() instanceof Task task) {
+      gather(ended(task) ? new Key.Ended(task.getId()) : new Key.History(Slots.of(task, after)), now);
     }
   }
 
