@@ -78,8 +78,10 @@ final class TaskCheck {
     wrongSince = since(finding.kind() == Finding.Kind.WRONG, wrongSince, received);
     passingSince = since(finding.kind() == Finding.Kind.WORKS, passingSince, received);
     isConfirmed |= passingSince.isPresent() && (steady.isZero() || hasLasted(passingSince, steady));
-    passingSince.map(since -> since.plus(steady)).filter(time -> time.isAfter(received) && time.isBefore(nextProbe))
-        .ifPresent(time -> nextProbe = time);
+    if (!isConfirmed) {
+      // The steady time may have ended while this probe was on its way.
+      passingSince.map(since -> since.plus(steady)).filter(nextProbe::isAfter).ifPresent(end -> nextProbe = end);
+    }
   }
 
   private static Optional<Instant> since(boolean holds, Optional<Instant> before, Instant now) {
