@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 record Planner(List<MachineFacts> machines, SwarmFacts swarm, List<ServerPackage> packages, AddressChoice addresses) {
 
   private static final int DEFAULT_MANAGERS = 3;
-  /** The disk space needed to download and install swarmd. Docker needs the same amount. */
-  static final long INSTALL_MIB = 500;
+  /** The disk space needed to download and install swarmd. */
+  static final long INSTALL_MIB = 650;
+  private static final long DOCKER_MIB = 500;
   private static final String RENAME = "run 'hostnamectl set-hostname NAME' there";
 
   /**
@@ -171,7 +172,7 @@ record Planner(List<MachineFacts> machines, SwarmFacts swarm, List<ServerPackage
 
   private void requireDiskSpace(MachineFacts machine) {
     long needed = (newerPackage(machine).isPresent() ? INSTALL_MIB : 0)
-        + (machine.missingPackages().contains("docker.io") ? INSTALL_MIB : 0);
+        + (machine.missingPackages().contains("docker.io") ? DOCKER_MIB : 0);
     requireFreeMib(machine, needed);
   }
 

@@ -87,8 +87,8 @@ class PlannerTest {
       architecture=arm64                 | needs swarmd_VERSION_arm64.deb
       distribution=debian 9              | runs debian 9, but
       distribution=fedora 42             | runs fedora 42, but
-      free-mib=9000,999                  | has 999 MiB free in /usr or /var, but the installation needs 1000
-      free-mib=499;missing=              | has 499 MiB free in /usr or /var, but the installation needs 500
+      free-mib=9000,1149                 | has 1149 MiB free in /usr or /var, but the installation needs 1150
+      free-mib=649;missing=              | has 649 MiB free in /usr or /var, but the installation needs 650
       snap-docker=yes                    | has Docker as a snap
       systemd=                           | does not run systemd
       address=docker0 172.17.0.1/16      | has no address
@@ -104,7 +104,7 @@ class PlannerTest {
       missing=;version=0.5.9                                | install swarmd (replaces 0.5.9); join
       missing=;version=0.10.1                               | join
       missing=;version=0.10.1;free-mib=1                    | join
-      free-mib=1000,-                                       | install docker.io, swarmd; join
+      free-mib=1150,-                                       | install docker.io, swarmd; join
       missing=restic;version=0.5.1;distribution=rhel 9      | join
       missing=;version=0.5.10;user=pat;firewall=ufw         | add pat to the group docker; allow the nodes in ufw; join
       missing=;version=0.5.10;user=pat;docker-group=ann,pat | join

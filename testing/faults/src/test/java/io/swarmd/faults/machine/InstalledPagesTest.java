@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.swarmd.model.digest.Sha256;
+import io.swarmd.testtools.Checkout;
 import io.swarmd.testtools.Needs;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -81,6 +85,17 @@ class InstalledPagesTest {
   private static void awaitOutput(Machine machine, String command, String... expected) {
     await().atMost(Machine.TIMEOUT).pollInSameThread().pollInterval(Duration.ofSeconds(2))
         .untilAsserted(() -> assertThat(machine.attempt(command).text()).contains(expected));
+  }
+
+  @Test
+  void thePackageFitsTheSpaceThatSetupAsksFor() throws IOException {
+    long installedKib = Long.parseLong(MANAGER.run("dpkg-query -W -f '${Installed-Size}' swarmd").strip());
+    long usedMib = Math.ceilDiv((installedKib << 10) + Files.size(Machine.packaged("*.deb")), 1 << 20);
+    String page = Files.readString(Checkout.file("docs/operate/setup.md"));
+    Matcher documented = Pattern.compile("needs (\\d+) MiB of free").matcher(page);
+
+    assertThat(documented.find()).isTrue();
+    assertThat(usedMib).isLessThan(Long.parseLong(documented.group(1)));
   }
 
   @Test
