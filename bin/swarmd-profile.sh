@@ -33,7 +33,9 @@ swarmd_is_small_machine() {
 
 # swarmd_profile ARGUMENT...: sets PROFILE. A node that has not joined yet may become a manager.
 swarmd_profile() {
-  PROFILE=${SWARMD_JAVA_PROFILE:-auto}
+  PROFILE=${SWARMD_JAVA_PROFILE:-}
+  PROFILE=${PROFILE//[[:space:]]/} # such as the CR of a file from Windows
+  PROFILE=${PROFILE:-auto}
   case $PROFILE in
     worker | small-manager | manager) return ;;
     auto) ;;

@@ -49,6 +49,7 @@ class LauncherTest {
       --state-dir new --join-addr 192.0.2.1  |         | manager
       --state-dir worker                     | manager | manager
       --state-dir manager                    | worker  | worker
+      --state-dir manager                    | 'worker\r' | worker
       --state-dir manager                    | tiny    | must be auto, worker, small-manager or manager, not 'tiny'
       """)
   void theStoredRoleChoosesTheProfile(String arguments, String setting, String expected, @TempDir Path root) throws IOException {
