@@ -1,14 +1,11 @@
 package io.swarmd.agent.docker;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.github.dockerjava.api.command.InspectContainerResponse;
 import io.swarmd.agent.access.TaskAccess;
 import io.swarmd.agent.docker.access.ContainerAccess;
 import io.swarmd.agent.docker.device.EngineDevices;
 import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.docker.move.IncomingVolumes;
 import io.swarmd.agent.docker.move.PostgresServers;
-import io.swarmd.agent.docker.request.HostPorts;
 import io.swarmd.agent.docker.request.TaskContainer;
 import io.swarmd.agent.exec.CallOrder;
 import io.swarmd.agent.exec.ExitFailure;
@@ -17,24 +14,13 @@ import io.swarmd.agent.exec.TaskController;
 import io.swarmd.agent.exec.TaskDisk;
 import io.swarmd.agent.exec.TaskLogs;
 import io.swarmd.agent.exec.TemporaryFailure;
-import io.swarmd.agent.health.HealthWatch;
-import io.swarmd.agent.usage.ContainerMeter;
-import io.swarmd.agent.usage.KernelFiles;
 import io.swarmd.api.ContainerStatus;
 import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.model.expansion.PayloadTemplates;
-import io.swarmd.model.files.PackedFiles;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.reason.ReasonCode;
-import io.swarmd.model.service.ServiceOption;
-import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -42,8 +28,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Controls a task that runs as a container (dispatch sheet, 5.6). Long operations run on threads of the executor. A lock keeps
@@ -51,8 +35,6 @@ import org.slf4j.LoggerFactory;
  * end needs no thread.
  */
 final class DockerController implements TaskController {
-
-  private static final Logger log = LoggerFactory.getLogger(DockerController.class);
 
   private final TaskContainer wanted;
   private final EngineDevices devices;
@@ -62,11 +44,14 @@ final class DockerController implements TaskController {
   private final ImagePull pull;
   private final IncomingVolumes incoming;
   private final OwnerWatch owners;
+  private final EngineContainer onEngine;
+  private final TaskVolumes localVolumes;
+  private final ContainerHealth health;
+  private final ContainerReadings readings;
   private final ReentrantLock lock = new ReentrantLock();
   private volatile Optional<ContainerStatus> status = Optional.empty();
   /** The container as it was created, until the first attempt to start it. */
   private volatile Optional<Container> created = Optional.empty();
-  private volatile Optional<PortStatus> ports = Optional.empty();
   /** Whether this process started the container, and not an earlier one. */
   private volatile boolean startedHere;
   private volatile BiConsumer<ReasonCode, String> progress = (_, _) -> { };
@@ -78,10 +63,6 @@ final class DockerController implements TaskController {
   private volatile boolean checked;
   private volatile boolean ending;
   private volatile boolean over;
-  private volatile Optional<ContainerMeter> meter = Optional.empty();
-  private volatile Optional<Instant> startedAt = Optional.empty();
-  /** The health check, where the Engine does not run it. */
-  private volatile Optional<HealthWatch> health = Optional.empty();
 
   /** @param volumes returns a mounted cluster volume by its id */
   DockerController(TaskContainer wanted, EngineDevices devices, PayloadTemplates payloads,
@@ -95,6 +76,10 @@ final class DockerController implements TaskController {
     this.owners = new OwnerWatch(wanted.task(), context);
     this.pull = new ImagePull(wanted, context);
     this.incoming = new IncomingVolumes(wanted.task(), context.moves());
+    this.onEngine = new EngineContainer(wanted, context);
+    this.localVolumes = new TaskVolumes(wanted, payloads, context);
+    this.health = new ContainerHealth(wanted, context, () -> over, text -> progress.accept(ReasonCode.NOT_HEALTHY_YET, text));
+    this.readings = new ContainerReadings(wanted, context);
     context.networks().use(taskId(), wanted.networks());
   }
 
@@ -111,16 +96,6 @@ final class DockerController implements TaskController {
         lock.unlock();
       }
     }, context.threads());
-  }
-
-  private Optional<Container> find() {
-    return Container.find(context.engine(), wanted.name());
-  }
-
-  /** @throws IllegalStateException if the container no longer exists */
-  private Container require() {
-    return find().filter(found -> found.isOfTask(taskId()))
-        .orElseThrow(() -> new IllegalStateException("container " + wanted.name() + " was removed"));
   }
 
   @Override
@@ -145,7 +120,7 @@ final class DockerController implements TaskController {
     return runLocked(() -> {
       requireWanted();
       // The container is made after the copy. If it exists, it may have run, and its volumes must stay as they are.
-      if (incoming.isWanted() && find().isEmpty()) {
+      if (incoming.isWanted() && onEngine.find().isEmpty()) {
         // A task whose image is missing fails before its data has gone all the way.
         pull.await();
         incoming.copy();
@@ -167,18 +142,20 @@ final class DockerController implements TaskController {
 
   /** Creates the container of a task with shared namespaces, unless it has one for the current owners. */
   private void joinOwners(boolean again) {
-    find().filter(found -> found.isOfTask(taskId()) && (found.isNew() || again) && owners.hasLostOne(found))
-        .ifPresent(_ -> context.engine().tryRemove(client -> client.removeContainerCmd(wanted.name()).exec()));
-    if (find().isEmpty()) {
+    Optional<Container> found = onEngine.findOwn();
+    if (found.isPresent() && (found.get().isNew() || again) && owners.hasLostOne(found.get())) {
+      onEngine.tryRemove();
+    }
+    if (onEngine.find().isEmpty()) {
       create();
     }
   }
 
   /** The container of a started task. Fails if it was stopped with an owner. */
   private Container requireStarted() {
-    Container container = require();
-    if (owners.follow(container, this::stop)) {
-      Container stopped = find().orElse(container);
+    Container container = onEngine.require();
+    if (owners.follow(container, onEngine::stop)) {
+      Container stopped = onEngine.find().orElse(container);
       recordStatus(stopped);
       throw ExitFailure.ownerStopped(stopped.status(), String.join(" or ", owners.names()));
     }
@@ -210,7 +187,7 @@ final class DockerController implements TaskController {
     return untilHealthy(() -> {
       requireWanted();
       created = Optional.empty();
-      Optional<Container> found = find();
+      Optional<Container> found = onEngine.find();
       boolean down = found.map(container -> container.hasEnded() || container.isNew()).orElse(true);
       if (down) {
         prepareRestart();
@@ -219,7 +196,7 @@ final class DockerController implements TaskController {
       boolean recreate = down && wanted.task().getSpec().getContainer().getMountsList().stream()
           .anyMatch(mount -> mount.getType() == io.swarmd.api.Mount.Type.TMPFS);
       if (recreate) {
-        context.engine().tryRemove(client -> client.removeContainerCmd(wanted.name()).exec());
+        onEngine.tryRemove();
       }
       if (recreate || found.map(Container::isNew).orElse(true)) {
         new ContainerCreation(wanted, devices, payloads, volumes, context, pull).run();
@@ -230,11 +207,10 @@ final class DockerController implements TaskController {
 
   /** Restores what the exit or a reboot has removed. */
   private void prepareRestart() {
-    requireVolumes();
+    localVolumes.requireAll();
     exitWatch.cancel();
-    health.ifPresent(HealthWatch::cancel);
-    health = Optional.empty();
-    meter = Optional.empty();
+    health.reset();
+    readings.stopMeasuring();
     over = false;
     owners.reset();
     context.plugin().ifPresent(plugin -> {
@@ -246,28 +222,13 @@ final class DockerController implements TaskController {
     context.preparedFor(wanted).ifPresent(networks -> networks.prepare(wanted.task()));
   }
 
-  /** The Engine would create a missing volume, and the task would start without its data. */
-  private void requireVolumes() {
-    for (var mount : wanted.task().getSpec().getContainer().getMountsList()) {
-      String name = mount.getSource();
-      if (mount.getType() == io.swarmd.api.Mount.Type.VOLUME && !name.isEmpty()
-          && EngineRefusal.ifFound(() -> inspectVolume(name)).isEmpty()) {
-        throw new IllegalStateException("volume " + name + " no longer exists on this node");
-      }
-    }
-  }
-
-  private JsonNode inspectVolume(String name) {
-    return context.engine().json("/volumes/" + URLEncoder.encode(name, StandardCharsets.UTF_8));
-  }
-
   /** @param again whether to start a container that has exited */
   private void startNow(boolean again) {
     requireWanted();
     if (!owners.names().isEmpty()) {
       joinOwners(again);
     }
-    Container container = created.filter(Container::isNew).orElseGet(this::require);
+    Container container = created.filter(Container::isNew).orElseGet(onEngine::require);
     created = Optional.empty();
     if (status.isEmpty()) {
       // An earlier run of the daemon prepared the task.
@@ -281,10 +242,10 @@ final class DockerController implements TaskController {
       incoming.beforeStart(!again, context.known());
       startedHere = true;
       context.plugin().ifPresent(plugin -> plugin.freePorts(wanted.task()));
-      context.files().ifPresent(this::fill);
+      context.files().ifPresent(localVolumes::fill);
       context.preparedFor(wanted).ifPresent(networks -> networks.writeHostname(wanted.task(), container.hostname()));
       try {
-        startContainer();
+        onEngine.start();
       } catch (EngineRefusal refused) {
         if (owners.hasLostOne(container)) {
           throw TemporaryFailure.waitsFor(String.join(" and ", owners.names()) + " to start again");
@@ -292,31 +253,20 @@ final class DockerController implements TaskController {
         if (!refused.isNotFound()) {
           throw context.runtime().explain(refused);
         }
-        require();
+        onEngine.require();
         // A network may have been removed with its last task after this container was created.
         context.networks().makeAgain(wanted.networks());
-        startContainer();
+        onEngine.start();
       }
     }
-    Container started = require();
+    Container started = onEngine.require();
     HostsFile.fix(started.inspected());
     if (!started.hasEnded()) {
       connectOrStop(started);
-      watchHealth(started, waitsForHealth());
+      health.watch(started, health.waitsForFirstSuccess());
     }
     recordStatus(started);
-    checked = started.isChecked() || health.isPresent();
-  }
-
-  private void fill(TaskFiles files) {
-    files.fill(taskId(), wanted.mountedFiles(), PackedFiles.targets(wanted.task().getServiceAnnotations()), payloads);
-    wanted.files().forEach(file -> wanted.volumeFilledBy(file).ifPresent(name -> {
-      JsonNode volume = inspectVolume(name);
-      if (!volume.path("Driver").asText().equals("local") || volume.path("Options").has("device")) {
-        throw new IllegalArgumentException("volume " + name + " cannot be filled, as it is not on this node's own disk");
-      }
-      files.fillVolume(Path.of(volume.path("Mountpoint").asText()), file, payloads);
-    }));
+    checked = health.hasCheck(started);
   }
 
   /** Stops a task if its networks cannot be set up, because others could not reach it. */
@@ -326,19 +276,8 @@ final class DockerController implements TaskController {
     } catch (TemporaryFailure away) {
       throw away;
     } catch (RuntimeException failure) {
-      stop();
+      onEngine.stop();
       throw failure;
-    }
-  }
-
-  private void startContainer() {
-    try {
-      context.engine().ask(client -> client.startContainerCmd(wanted.name()).exec());
-      context.runtime().started();
-    } catch (EngineRefusal refused) {
-      if (!refused.isNotModified()) {
-        throw refused;
-      }
     }
   }
 
@@ -346,68 +285,26 @@ final class DockerController implements TaskController {
     status = Optional.of(container.status());
     if (container.hasEnded()) {
       over = true;
-      meter = Optional.empty();
+      readings.stopMeasuring();
       // A restart writes the secrets and configs again.
       context.files().ifPresent(files -> files.delete(taskId()));
     } else {
-      measure(container);
-      PortStatus actual = context.preparedFor(wanted).map(networks -> networks.ports(wanted.task()))
-          .orElseGet(() -> HostPorts.actual(wanted.task().getEndpoint().getPortsList(), container.boundPorts()));
-      ports = actual.getPortsCount() == 0 ? Optional.empty() : Optional.of(actual);
+      readings.update(container);
     }
-  }
-
-  private void measure(Container container) {
-    if (meter.isEmpty() && !container.isNew()) {
-      startedAt = container.startedAt();
-      meter = Optional.of(
-          new ContainerMeter(KernelFiles.OF_MACHINE, container.id(), container.status().getPid(), container.hasOwnNetwork()));
-    }
-  }
-
-  /** Begins to run the health check if the Engine does not. */
-  private void watchHealth(Container running, boolean waitsForFirstSuccess) {
-    if (!context.probing() || health.isPresent()) {
-      return;
-    }
-    health = ContainerProbe.check(context.engine(), wanted.task().getSpec().getContainer().getHealthcheck(),
-        running.inspected().getImageId()).map(check -> {
-          HealthWatch watch = new HealthWatch(
-              check, new ContainerProbe(new ContainerAccess(context.engine(), running::inspected), check.command()), () -> over);
-          if (waitsForFirstSuccess) {
-            watch.waitForFirstSuccess(text -> progress.accept(ReasonCode.NOT_HEALTHY_YET, text));
-          }
-          watch.healthy().thenRun(() -> context.events().wakeUp(taskId()));
-          watch.unhealthy().thenRun(() -> context.events().wakeUp(taskId()));
-          context.threads().execute(watch::run);
-          return watch;
-        });
-  }
-
-  private boolean waitsForHealth() {
-    return ServiceOption.WAIT_FOR_HEALTH.isOn(wanted.task().getServiceAnnotations());
-  }
-
-  private boolean isBeingChecked(Container container) {
-    return health.map(watch -> !watch.healthy().isDone() && !watch.unhealthy().isDone()).orElseGet(container::isBeingChecked);
-  }
-
-  private boolean isUnhealthy(Container container) {
-    return health.flatMap(HealthWatch::unhealthyReason).isPresent() || container.isUnhealthy();
   }
 
   private CompletableFuture<Void> awaitHealth() {
     return context.events().until(taskId(), () -> {
       Container container = requireStarted();
-      if (isBeingChecked(container) && !container.hasEnded()) {
+      if (health.isBeingChecked(container) && !container.hasEnded()) {
         return false;
       }
-      if (waitsForHealth() && container.isUnhealthy() && !container.hasEnded()) {
+      if (health.waitsForFirstSuccess() && container.isUnhealthy() && !container.hasEnded()) {
         // The Engine goes on checking, and reports the first success.
         progress.accept(ReasonCode.NOT_HEALTHY_YET, "its health check is failing" + container.lastProbeSuffix());
         return false;
       }
-      if (container.isChecked() || health.isPresent()) {
+      if (health.hasCheck(container)) {
         requireHealthy(container);
       }
       return true;
@@ -419,10 +316,10 @@ final class DockerController implements TaskController {
     return context.events().until(taskId(), () -> {
       int losses = context.events().losses();
       Container container = requireStarted();
-      if (!container.hasEnded() && !isUnhealthy(container)) {
+      if (!container.hasEnded() && !health.isUnhealthy(container)) {
         engineLosses = losses;
         watchExit(container);
-        watchHealth(container, false);
+        health.watch(container, false);
         if (container.awaitsCheckAfterPause()) {
           // No event follows if its checks fail from now on, as its status stays the same.
           context.events().wakeUpSoon(taskId());
@@ -460,7 +357,8 @@ final class DockerController implements TaskController {
 
   @Override
   public CompletableFuture<Boolean> checkRunning() {
-    return CompletableFuture.supplyAsync(this::require, context.threads()).thenApply(now -> !now.hasEnded() && !isUnhealthy(now));
+    return CompletableFuture.supplyAsync(onEngine::require, context.threads())
+        .thenApply(now -> !now.hasEnded() && !health.isUnhealthy(now));
   }
 
   /** Jobs and one-off tasks are expected to exit, so an early report would only add a write. */
@@ -488,8 +386,8 @@ final class DockerController implements TaskController {
   /** Fails a task whose mounted Docker socket no longer answers and never will, so that it is replaced. */
   private void requireSocket(Container running) {
     if (!startedHere && context.socket().filter(socket -> socket.isStaleIn(running.inspected())).isPresent()) {
-      stop();
-      Container stopped = find().orElse(running);
+      onEngine.stop();
+      Container stopped = onEngine.find().orElse(running);
       recordStatus(stopped);
       throw new ExitFailure(stopped.status(),
           "the Docker socket it mounts no longer works: it belonged to an earlier run of swarmd");
@@ -507,12 +405,11 @@ final class DockerController implements TaskController {
 
   /** Fails if the container ended with an error or is unhealthy; an unhealthy container is stopped. */
   private void requireHealthy(Container container) {
-    if (isUnhealthy(container) && !container.hasEnded()) {
-      stop();
-      Container stopped = find().orElse(container);
+    if (health.isUnhealthy(container) && !container.hasEnded()) {
+      onEngine.stop();
+      Container stopped = onEngine.find().orElse(container);
       recordStatus(stopped);
-      throw health.flatMap(HealthWatch::unhealthyReason).map(verdict -> ExitFailure.unhealthy(stopped.status(), verdict))
-          .orElseGet(() -> container.unhealthyEnd(stopped));
+      throw health.failure(container, stopped);
     }
     recordStatus(container);
     if (container.hasEnded()) {
@@ -528,12 +425,12 @@ final class DockerController implements TaskController {
     over = true;
     pull.cancel();
     incoming.cancel();
-    return incoming.whileStopping(runLocked(() -> find().filter(found -> found.isOfTask(taskId())).ifPresent(container -> {
+    return incoming.whileStopping(runLocked(() -> onEngine.findOwn().ifPresent(container -> {
       if (container.hasEnded()) {
         recordStatus(container);
       } else {
         stopAndReportExit(container);
-        find().ifPresent(this::recordStatus);
+        onEngine.find().ifPresent(this::recordStatus);
       }
     })));
   }
@@ -548,20 +445,9 @@ final class DockerController implements TaskController {
     Optional<CompletableFuture<Void>> exit = mayOverlap ? ContainerExitWatch.exitOf(running) : Optional.empty();
     exit.ifPresent(watched -> watched.thenRun(() -> progress.accept(ReasonCode.CLEANING_UP, "")));
     try {
-      stop();
+      onEngine.stop();
     } finally {
       exit.ifPresent(watched -> watched.cancel(false));
-    }
-  }
-
-  private void stop() {
-    try {
-      context.engine().ask(client ->
-          client.stopContainerCmd(wanted.name()).withTimeout(wanted.graceSeconds()).exec());
-    } catch (EngineRefusal refused) {
-      if (!refused.isNotFound() && !refused.isNotModified()) {
-        throw refused;
-      }
     }
   }
 
@@ -573,7 +459,7 @@ final class DockerController implements TaskController {
   }
 
   private void removeNow() {
-    if (find().filter(found -> found.isOfTask(taskId())).isPresent()) {
+    if (onEngine.findOwn().isPresent()) {
       context.remove(wanted.name());
     }
     context.files().ifPresent(files -> files.delete(taskId()));
@@ -588,7 +474,7 @@ final class DockerController implements TaskController {
 
   @Override
   public Optional<PortStatus> portStatus() {
-    return ports;
+    return readings.ports();
   }
 
   @Override
@@ -603,7 +489,7 @@ final class DockerController implements TaskController {
 
   @Override
   public Optional<TaskAccess> access() {
-    return Optional.of(new ContainerAccess(context.engine(), () -> require().inspected()));
+    return Optional.of(new ContainerAccess(context.engine(), () -> onEngine.require().inspected()));
   }
 
   @Override
@@ -613,12 +499,12 @@ final class DockerController implements TaskController {
 
   @Override
   public Optional<TaskCounters> counters() {
-    return meter.flatMap(ContainerMeter::read);
+    return readings.counters();
   }
 
   @Override
   public Optional<Instant> startedAt() {
-    return startedAt;
+    return readings.startedAt();
   }
 
   @Override
@@ -628,38 +514,5 @@ final class DockerController implements TaskController {
     exitWatch.cancel();
     pull.cancel();
     incoming.cancel();
-  }
-
-  /**
-   * The {@code /etc/hosts} of a container, which maps its name to its address. Engines from version 28 write the IPv4 addresses
-   * of our network driver as IPv4-mapped IPv6 addresses, which many programs do not recognize as their own.
-   */
-  static final class HostsFile {
-
-    private static final String MAPPED = "(?m)^::ffff:(?=\\d+\\.)";
-
-    private HostsFile() {}
-
-    /** Rewrites the addresses as plain IPv4. The file is changed in place, because the container has it mounted. */
-    static void fix(InspectContainerResponse container) {
-      String path = container.getHostsPath();
-      if (path == null || path.isEmpty() || !Files.isWritable(Path.of(path))) {
-        return;
-      }
-      try {
-        String text = Files.readString(Path.of(path));
-        String mended = text.replaceAll(MAPPED, "");
-        if (!mended.equals(text)) {
-          // The text is shorter, so it needs no new block, which a full disk would refuse after a truncation.
-          byte[] bytes = mended.getBytes(StandardCharsets.UTF_8);
-          try (RandomAccessFile file = new RandomAccessFile(path, "rw")) {
-            file.write(bytes);
-            file.setLength(bytes.length);
-          }
-        }
-      } catch (IOException unwritten) {
-        log.warn("container {} may not find its own address: {}", container.getId(), unwritten.getMessage());
-      }
-    }
   }
 }

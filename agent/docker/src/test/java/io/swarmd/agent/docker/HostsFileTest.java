@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.command.InspectContainerResponse;
-import io.swarmd.agent.docker.DockerController.HostsFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
