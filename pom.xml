@@ -48,6 +48,7 @@
     <module>swarmd/alerts</module>
     <module>swarmd/stacks</module>
     <module>swarmd/history</module>
+    <module>swarmd/http-server</module>
     <module>swarmd/docker-api</module>
     <module>swarmd/web</module>
     <module>swarmctl</module>

@@ -171,6 +171,13 @@
     </dependency>
     <dependency>
       <groupId>io.swarmd</groupId>
+      <artifactId>http-server</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.swarmd</groupId>
       <artifactId>csi</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

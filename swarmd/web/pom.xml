@@ -23,7 +23,12 @@
     </dependency>
     <dependency>
       <groupId>io.swarmd</groupId>
-      <artifactId>docker-api</artifactId>
+      <artifactId>http</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.swarmd</groupId>
+      <artifactId>http-server</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

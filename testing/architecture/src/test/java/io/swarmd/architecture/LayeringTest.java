@@ -104,6 +104,12 @@ class LayeringTest {
               Stream.concat(Stream.of(PARTS), Stream.of("controlapi", "swarmd", "store", "identity"))))
           .because("they reach the cluster by a channel, as any client does");
 
+  @ArchTest static final ArchRule webUiNeedsNoDockerApi =
+      noClasses().that().resideInAPackage("io.swarmd.web..").should().dependOnClassesThat(
+              resideInAPackage("io.swarmd.dockerapi..")
+                  .and(resideOutsideOfPackages("io.swarmd.dockerapi.http", "io.swarmd.dockerapi.cluster")))
+          .because("swarmctl contains the web UI, and only the module http-server with it");
+
   @ArchTest static final ArchRule swarmctlUsesTheWebUiForOneCommand =
       noClasses().that().resideInAPackage("io.swarmd.swarmctl..").and().resideOutsideOfPackage("io.swarmd.swarmctl.web")
           .should().dependOnClassesThat()

@@ -9,6 +9,8 @@ import io.swarmd.api.LogSubscriptionOptions;
 import io.swarmd.api.Service;
 import io.swarmd.api.SubscribeLogsRequest;
 import io.swarmd.api.Task;
+import io.swarmd.dockerapi.cluster.LineFormat;
+import io.swarmd.dockerapi.cluster.LogReading;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.cluster.References;
 import io.swarmd.dockerapi.http.Call;

@@ -17,6 +17,7 @@ import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.dockerapi.object.NodeShapes;
+import io.swarmd.dockerapi.shape.FieldLocation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +81,7 @@ public final class Nodes {
     Node node = references.node(call.variable("id"));
     Optional<SharedMachine> machine = SharedMachine.of(node, managers);
     Node shown = machine.map(SharedMachine::shown).orElse(node);
-    NodeSpec spec = (NodeSpec) NodeShapes.SPEC.onto(shown.getSpec(), call.body(), call.place());
+    NodeSpec spec = (NodeSpec) NodeShapes.SPEC.onto(shown.getSpec(), call.body(), FieldLocation.body(call.version().minor()));
     if (machine.isEmpty()) {
       update(node, version, spec);
     } else if (version.equals(shown.getMeta().getVersion())) {

@@ -13,6 +13,7 @@ import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.image.BuiltImages;
 import io.swarmd.dockerapi.network.NetworkReferences;
 import io.swarmd.dockerapi.object.ServiceShapes;
+import io.swarmd.dockerapi.shape.FieldLocation;
 import io.swarmd.dockerapi.shape.Member;
 import io.swarmd.model.scaling.Scaling;
 import java.util.List;
@@ -110,7 +111,7 @@ final class ServiceRequest {
   }
 
   private static ServiceSpec read(Call call, JsonNode body, ServiceSpec stored) {
-    ServiceSpec spec = (ServiceSpec) ServiceShapes.SPEC.onto(stored, body, call.place());
+    ServiceSpec spec = (ServiceSpec) ServiceShapes.SPEC.onto(stored, body, FieldLocation.body(call.version().minor()));
     if (!spec.getTask().hasContainer()) {
       throw Failure.invalid("mismatched Runtime and *Spec fields");
     }

@@ -16,6 +16,7 @@ import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.dockerapi.object.ClusterShapes;
+import io.swarmd.dockerapi.shape.FieldLocation;
 import io.swarmd.dockerapi.shape.Member;
 import java.util.Base64;
 import java.util.List;
@@ -99,7 +100,8 @@ public final class Swarm {
   }
 
   private static ClusterSpec spec(Call call, ClusterSpec stored, JsonNode json) {
-    ClusterSpec.Builder spec = ((ClusterSpec) ClusterShapes.SPEC.onto(stored, json, call.place())).toBuilder();
+    FieldLocation body = FieldLocation.body(call.version().minor());
+    ClusterSpec.Builder spec = ((ClusterSpec) ClusterShapes.SPEC.onto(stored, json, body)).toBuilder();
     String name = spec.getAnnotations().getName();
     if (!name.isEmpty() && !name.equals(NAME)) {
       throw Failure.invalid("swarm spec must be named \"" + NAME + "\"");

@@ -1,4 +1,4 @@
-package io.swarmd.dockerapi.log;
+package io.swarmd.dockerapi.cluster;
 
 import io.swarmd.api.LogMessage;
 

@@ -1,7 +1,6 @@
 package io.swarmd.dockerapi.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.swarmd.dockerapi.shape.FieldLocation;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.Map;
@@ -30,11 +29,6 @@ public record Call(String target, ApiVersion version, Map<String, String> variab
   public Call(String target, ApiVersion version, Map<String, String> variables, Map<String, String> query,
       Function<String, Optional<String>> headers, JsonNode body) {
     this(target, version, variables, query, headers, body, "");
-  }
-
-  /** Returns the location of the whole body, with the client's version. */
-  public FieldLocation place() {
-    return FieldLocation.body(version.minor());
   }
 
   /** Returns a variable of the path. */

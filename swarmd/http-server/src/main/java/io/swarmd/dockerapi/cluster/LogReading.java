@@ -1,4 +1,4 @@
-package io.swarmd.dockerapi.log;
+package io.swarmd.dockerapi.cluster;
 
 import io.grpc.Context;
 import io.grpc.Status;
@@ -7,7 +7,6 @@ import io.swarmd.api.LogMessage;
 import io.swarmd.api.LogSubscriptionOptions;
 import io.swarmd.api.SubscribeLogsMessage;
 import io.swarmd.api.SubscribeLogsRequest;
-import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.model.log.HeardLines;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.grpc.StatusRuntimeException;
-import io.swarmd.dockerapi.shape.BodyFault;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.text.VisibleText;
 import java.io.ByteArrayOutputStream;
@@ -132,7 +131,7 @@ public final class FrontHandler extends Handler.Abstract {
                   RequestUser.address(request)));
     } catch (Failure refused) {
       return failure(refused);
-    } catch (BodyFault malformed) {
+    } catch (MalformedBodyException malformed) {
       return failure(Failure.invalid(malformed.getMessage()));
     } catch (StatusRuntimeException refused) {
       return failure(Failure.of(refused));

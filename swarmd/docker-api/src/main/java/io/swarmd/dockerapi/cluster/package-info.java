@@ -1,2 +1,0 @@
-/** Access to the cluster for all routes: gRPC clients, references and filters. */
-package io.swarmd.dockerapi.cluster;
