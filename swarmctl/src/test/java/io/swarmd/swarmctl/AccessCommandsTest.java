@@ -128,6 +128,9 @@ class AccessCommandsTest {
       quota: {memory: 16 gigs}     | teams.pay.quota.memory must be a size
       quota: {cpus: 0}             | teams.pay.quota.cpus must be a number above 0
       quota: {tasks: 1.5}          | teams.pay.quota.tasks must be a whole number
+      quota: {tasks: }             | teams.pay.quota.tasks has no value: add one, or remove it for no limit
+      quota:                       | teams.pay.quota has no value
+      nodes:                       | teams.pay.nodes has no value
       quota: 8                     | teams.pay.quota must be a map
       nodes: [node.lables.a==b]    | teams.pay.nodes[0] is not a valid constraint: constraint key 'node.lables.a' does not exist
       nodes: team=pay              | teams.pay.nodes[0] is not a valid constraint

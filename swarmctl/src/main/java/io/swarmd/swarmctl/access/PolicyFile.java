@@ -131,7 +131,7 @@ final class PolicyFile {
   private Team team(Field field) {
     field.allowOnly(TEAM_KEYS);
     Team.Builder team = Team.newBuilder().setName(field.at.name()).addAllMembers(field.get("members").texts())
-        .addAllStacks(field.get("stacks").texts()).addAllNodes(field.get("nodes").texts())
+        .addAllStacks(field.get("stacks").texts()).addAllNodes(field.limit("nodes").texts())
         .addAllHosts(field.get("hosts").texts());
     for (Field item : field.get("ports").items()) {
       Matcher range = PORTS.matcher(item.written());
@@ -143,11 +143,11 @@ final class PolicyFile {
         team.addPortsBuilder();
       }
     }
-    Field quota = field.get("quota").allowOnly(QUOTA_KEYS);
+    Field quota = field.limit("quota").allowOnly(QUOTA_KEYS);
     TeamQuota limits = TeamQuota.newBuilder()
-        .setNanoCpus(quota.get("cpus").amount(PolicyFile::cpus, "a number above 0, such as 8 or 0.5"))
-        .setMemoryBytes(size(quota.get("memory"))).setTasks(count(quota.get("tasks")))
-        .setStoreBytes(size(quota.get("store"))).setAddresses(count(quota.get("addresses"))).build();
+        .setNanoCpus(quota.limit("cpus").amount(PolicyFile::cpus, "a number above 0, such as 8 or 0.5"))
+        .setMemoryBytes(size(quota.limit("memory"))).setTasks(count(quota.limit("tasks")))
+        .setStoreBytes(size(quota.limit("store"))).setAddresses(count(quota.limit("addresses"))).build();
     if (!limits.equals(TeamQuota.getDefaultInstance())) {
       team.setQuota(limits);
     }
@@ -200,6 +200,15 @@ final class PolicyFile {
       } else if (!isNull(value)) {
         error((at.name().isEmpty() ? "this file " : "") + "must be a map, with lines such as NAME: VALUE");
       }
+    }
+
+    /** For a limit. Its name without a value is likely an unfinished edit, and would lift the limit. */
+    Field limit(String name) {
+      Field limit = get(name);
+      if (value instanceof Fields fields && fields.fields().containsKey(name) && isNull(limit.value)) {
+        limit.error("has no value: add one, or remove it for no limit");
+      }
+      return limit;
     }
 
     /** Names that begin with {@code x-} are the user's own, for anchors. */
