@@ -43,6 +43,7 @@ public final class StatusCommand {
     } else {
       problems.stream().collect(Collectors.groupingBy(StatusCommand::groupKey, LinkedHashMap::new, Collectors.toList()))
           .values().forEach(group -> print(in, group));
+      all.stream().filter(StatusCommand::isNote).forEach(note -> print(in, List.of(note)));
       in.out().println(complete ? summary(problems.size(), all) : "Incomplete: " + response.getIncomplete());
       List<String> losses = LossReport.lines(response.getForecast(), _ -> true);
       if (!losses.isEmpty()) {
@@ -55,13 +56,20 @@ public final class StatusCommand {
     }
   }
 
+  /** Data that works, but that one command would make safer. */
+  private static boolean isNote(ObjectStatus status) {
+    return status.getKind().equals(StatusRules.VOLUME) && status.getLevel() == ObjectStatus.Level.OK
+        && !status.getNextStep().isEmpty();
+  }
+
   private static String groupKey(ObjectStatus status) {
     return status.getCause().isEmpty() ? status.getKind() + "/" + status.getId() : status.getCause();
   }
 
   private static void print(Invocation in, List<ObjectStatus> group) {
     ObjectStatus root = group.getFirst();
-    in.out().println(root.getLevel() + " " + root.getKind() + " " + root.getName() + ": " + root.getState()
+    String level = isNote(root) ? "NOTE" : root.getLevel().name();
+    in.out().println(level + " " + root.getKind() + " " + root.getName() + ": " + root.getState()
         + (root.hasSince() ? " (began " + Times.relative(root.getSince(), in.now()) + ")" : ""));
     in.out().println("  Reason:     " + root.getReason());
     group.stream().skip(1).collect(Collectors.groupingBy(ObjectStatus::getKind, LinkedHashMap::new,

@@ -35,7 +35,8 @@ public record HomesFeature(VolumeNodes nodes) implements ManagerFeature {
     Stream<PinnedVolume> directories = Homes.all(visible).stream()
         .filter(home -> VolumeNames.isDirectory(home.name()) && !home.isForgotten())
         .map(home -> new PinnedVolume(home.name(), home, visible.get(Table.RESOURCE, home.id()).orElseThrow()));
-    return Stream.concat(PinnedVolume.all(visible).stream(), directories)
+    Stream<ObjectStatus> pinned = Stream.concat(PinnedVolume.all(visible).stream(), directories)
         .map(volume -> LocalVolumeStatuses.of(volume, all, visible));
+    return Stream.concat(pinned, UnpinnedData.statuses(all, visible));
   }
 }
