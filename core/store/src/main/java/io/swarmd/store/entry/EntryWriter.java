@@ -4,6 +4,8 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
+import io.swarmd.api.Config;
+import io.swarmd.api.Secret;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.StateDigest;
@@ -62,8 +64,20 @@ public final class EntryWriter {
     long size = HEADER_BYTES;
     for (Change<?> change : changes) {
       size += CHANGE_OVERHEAD_BYTES + (change instanceof Change.Deleted ? 0 : change.object().getSerializedSize());
+      if (change instanceof Change.Updated<?> updated) {
+        size -= unchangedData(updated.old(), updated.object());
+      }
     }
     return size;
+  }
+
+  /** New data for a secret or config marks all its old versions in the same transaction. Their data is not written again. */
+  private static int unchangedData(Message old, Message now) {
+    return switch (now) {
+      case Secret secret when secret.getSpec().equals(((Secret) old).getSpec()) -> secret.getSpec().getData().size();
+      case Config config when config.getSpec().equals(((Config) old).getSpec()) -> config.getSpec().getData().size();
+      default -> 0;
+    };
   }
 
   /**
