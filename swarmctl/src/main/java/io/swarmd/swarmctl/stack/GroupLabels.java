@@ -90,9 +90,14 @@ record GroupLabels(Project project) {
           + ": use one group"));
     }
     boolean isGlobal = service.deploy().mode().filter(mode -> mode.startsWith("global")).isPresent();
+    if (!given.isEmpty()) {
+      return given.stream().findFirst();
+    }
+    if (isOnOneNode(problems) && !isGlobal) {
+      return Optional.of(project.name());
+    }
     // Named after an owner, so that another dependent service does not restart the group.
-    return given.stream().findFirst().or(() -> Optional.of(project.name()).filter(_ -> isOnOneNode(problems) && !isGlobal))
-        .or(() -> joined.stream().flatMap(member -> owners(member).stream()).min(Comparator.naturalOrder()));
+    return joined.stream().flatMap(member -> owners(member).stream()).min(Comparator.naturalOrder());
   }
 
   /** The service, and all that namespaces connect it with. */

@@ -33,7 +33,7 @@ final class DeployStatuses {
     return switch (revision.getState()) {
       case APPLYING -> Optional.of(about(stack, StateName.UPDATING.with(Level.PROGRESS, text), revision.getCreatedAt()));
       case RESTORING -> Optional.of(about(stack, StateName.ROLLING_BACK.with(Level.PROGRESS, text), revision.getCreatedAt()));
-      case FAILED -> Optional.of(failed(stack, revision, text)).filter(_ -> !isHandled(stack, revision));
+      case FAILED -> isHandled(stack, revision) ? Optional.empty() : Optional.of(failed(stack, revision, text));
       default -> Optional.empty();
     };
   }

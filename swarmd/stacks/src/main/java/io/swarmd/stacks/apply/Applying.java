@@ -9,12 +9,10 @@ import io.swarmd.api.v1.DeployStep.Action;
 import io.swarmd.api.v1.DeployStep.Progress;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.api.v1.StackRevision.State;
-import io.swarmd.loop.Environment;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.stacks.revision.ServiceTasks;
 import io.swarmd.stacks.revision.Specs;
-import io.swarmd.stacks.revision.StackEditor;
 import io.swarmd.stacks.revision.StackView;
 import io.swarmd.stacks.verify.CheckContext;
 import io.swarmd.stacks.verify.Pass;
@@ -28,9 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.function.Consumer;
 
-/** Applies a revision stage by stage, prunes, and then watches it. */
+/** Decides how a revision proceeds: its stages in order, then the pruning, then the watch. */
 final class Applying implements Phase {
 
   private static final Duration WATCH = Duration.ofMinutes(1);
@@ -38,7 +35,6 @@ final class Applying implements Phase {
   private static final int MAX_WRITES = 10;
   private static final int MAX_WARNINGS = 5;
 
-  private final Environment environment;
   private final StackCheck check;
   private final Map<ServiceSpec, String> digests = new HashMap<>();
   private Optional<Instant> watchStart = Optional.empty();
@@ -49,8 +45,7 @@ final class Applying implements Phase {
   /** After a rejection, services are written one by one to find its cause. */
   private int batchSize = MAX_WRITES;
 
-  Applying(Environment environment, CheckContext context) {
-    this.environment = environment;
+  Applying(CheckContext context) {
     this.check = new StackCheck(context);
   }
 
@@ -65,39 +60,37 @@ final class Applying implements Phase {
   }
 
   @Override
-  public Optional<Consumer<StackEditor>> next(StackView stack, StackRevision revision, Instant now) {
+  public Optional<Decision> next(StackView stack, StackRevision revision, Instant now) {
     lastWrites = List.of();
     if (revision.hasFailure() || rejection.isPresent()) {
-      return fail(revision, rejection.orElse(revision.getFailure()));
+      return fail(rejection.orElse(revision.getFailure()));
     }
     Pass pass = new Pass(revision, stack.store(), now);
     check.observe(pass);
     for (DeployStep step : revision.getStepsList()) {
-      Optional<Consumer<StackEditor>> reaction = monitor(pass, step);
+      Optional<Decision> reaction = monitor(pass, step);
       if (reaction.isPresent()) {
         return reaction;
       }
     }
-    return check.ofClients(pass).flatMap(failure -> fail(revision, failure)).or(() -> recordWarnings(revision))
+    return check.ofClients(pass).flatMap(Applying::fail).or(() -> recordWarnings(revision))
         .or(() -> revision.getState() == State.WATCHING ? watch(stack, pass) : advance(stack, pass));
   }
 
-  private Optional<Consumer<StackEditor>> recordWarnings(StackRevision revision) {
+  private Optional<Decision> recordWarnings(StackRevision revision) {
     List<String> added = check.warnings().stream().filter(warning -> !revision.getWarningsList().contains(warning))
         .limit(Math.max(0, MAX_WARNINGS - revision.getWarningsCount())).toList();
-    return added.isEmpty() ? Optional.empty()
-        : Optional.of(editor -> editor.revision(revision.getNumber()).addAllWarnings(added));
+    return added.isEmpty() ? Optional.empty() : Optional.of(new Decision.AddWarnings(added));
   }
 
   /** Reacts to changes by others, and to failures of services that are done. */
-  private Optional<Consumer<StackEditor>> monitor(Pass pass, DeployStep step) {
-    StackRevision revision = pass.revision();
+  private Optional<Decision> monitor(Pass pass, DeployStep step) {
     if (step.getAction() == Action.REMOVE || step.getServiceId().isEmpty() || step.getProgress() == Progress.OVERRIDDEN) {
       return Optional.empty();
     }
     Optional<Service> service = pass.tasks(step).map(ServiceTasks::service);
     if (service.isEmpty()) {
-      return supersede(revision, step, "removed");
+      return supersede(step, "removed");
     }
     if (step.getProgress() == Progress.PENDING) {
       return Optional.empty();
@@ -105,24 +98,24 @@ final class Applying implements Phase {
     String digest = digests.computeIfAbsent(service.get().getSpec(), Specs::taskDigest);
     if (digest.equals(step.getTaskDigest())) {
       return step.getProgress() != Progress.DONE ? Optional.empty()
-          : check.afterReady(pass, step).flatMap(failure -> fail(revision, failure));
+          : check.afterReady(pass, step).flatMap(Applying::fail);
     }
     if (service.get().getRollout().getOfDeploy() && service.get().getRollout().hasTrial()) {
-      return Optional.of(editor -> editor.step(revision.getNumber(), step.getName()).setTaskDigest(digest));
+      return Optional.of(new Decision.AdoptEdit(step.getName(), digest));
     }
     // Only a rollback of an unfinished update leaves no previous spec.
     if (!service.get().hasPreviousSpec()) {
-      return fail(revision, check.failure(Reason.ROLLED_BACK, pass, step, "service " + step.getName()
+      return fail(check.failure(Reason.ROLLED_BACK, pass, step, "service " + step.getName()
           + " was rolled back after its update failed: " + service.get().getUpdateStatus().getMessage()));
     }
-    return Optional.of(editor -> editor.step(revision.getNumber(), step.getName()).setProgress(Progress.OVERRIDDEN));
+    return Optional.of(new Decision.MarkOverridden(step.getName()));
   }
 
-  private Optional<Consumer<StackEditor>> advance(StackView stack, Pass pass) {
+  private Optional<Decision> advance(StackView stack, Pass pass) {
     StackRevision revision = pass.revision();
     Optional<String> entry = check.awaitedEntry();
     if (entry.isPresent()) {
-      return Phase.waitFor(revision, entry.get(), "checking that service " + entry.get() + " still responds as before");
+      return Decision.waitFor(revision, entry.get(), "checking that service " + entry.get() + " still responds as before");
     }
     List<DeployStep> open = revision.getStepsList().stream()
         .filter(step -> step.getProgress() == Progress.PENDING || step.getProgress() == Progress.WRITTEN).toList();
@@ -137,11 +130,11 @@ final class Applying implements Phase {
     }
     Optional<String> job = StepWriter.runningJob(stack, revision);
     if (job.isPresent()) {
-      return Phase.waitFor(revision, job.get(), "waiting for job " + job.get() + ", which is still running; to abort it: "
+      return Decision.waitFor(revision, job.get(), "waiting for job " + job.get() + ", which is still running; to abort it: "
           + "swarmctl service stop " + job.get());
     }
     lastWrites = writes;
-    return Optional.of(editor -> new StepWriter(environment, editor, revision).write(writes));
+    return Optional.of(new Decision.WriteSteps(writes));
   }
 
   /** Unchanged services come last, so that a broken one does not block the fix of another. */
@@ -153,64 +146,44 @@ final class Applying implements Phase {
     };
   }
 
-  private Optional<Consumer<StackEditor>> await(StackView stack, Pass pass, List<DeployStep> stage) {
+  private Optional<Decision> await(StackView stack, Pass pass, List<DeployStep> stage) {
     StackRevision revision = pass.revision();
     SequencedMap<String, String> waiting = new LinkedHashMap<>();
     for (DeployStep step : stage) {
       switch (check.untilReady(pass, step)) {
         case Verdict.Failed(DeployFailure failure) -> {
-          return fail(revision, failure);
+          return fail(failure);
         }
         case Verdict.Waiting(String message) -> waiting.put(step.getName(), message);
         case Verdict.Ready() -> { }
       }
     }
     if (waiting.isEmpty()) {
-      return Optional.of(editor -> new StepWriter(environment, editor, revision).complete(stage, stack));
+      return Optional.of(new Decision.CompleteSteps(stage, stack));
     }
     Map.Entry<String, String> first =
         waiting.entrySet().stream().filter(entry -> !entry.getValue().isEmpty()).findFirst().orElse(waiting.firstEntry());
-    return Phase.waitFor(revision, first.getKey(), first.getValue());
+    return Decision.waitFor(revision, first.getKey(), first.getValue());
   }
 
-  private static Optional<Consumer<StackEditor>> applied(StackView stack, StackRevision revision) {
+  private static Optional<Decision> applied(StackView stack, StackRevision revision) {
     Optional<DeployStep> overridden =
         revision.getStepsList().stream().filter(step -> step.getProgress() == Progress.OVERRIDDEN).findFirst();
     if (overridden.isPresent()) {
-      return supersede(revision, overridden.get(), "changed");
+      return supersede(overridden.get(), "changed");
     }
     boolean isWatched = isVerified(revision) || hasTimedTrial(stack);
-    return Optional.of(editor -> {
-      editor.snapshot(revision.getNumber());
-      if (revision.getRollbackTo() != 0) {
-        markBaseAsBad(editor, revision);
-      }
-      editor.revision(revision.getNumber()).setState(State.WATCHING).clearWaitsFor()
-          .setWaitMessage("managers watch the new version for crashes and errors");
-      if (!isWatched) {
-        succeed(editor, revision);
-      }
-    });
-  }
-
-  /** Otherwise a second rollback would return to the version that this one has left. */
-  private static void markBaseAsBad(StackEditor editor, StackRevision rollback) {
-    Map<String, ServiceSpec> left = editor.view().specs(rollback.getBase());
-    if (!Specs.isSameStack(left, editor.view().currentSpecs())) {
-      editor.history().getRevisionsBuilderList().stream()
-          .filter(revision -> Specs.isSameStack(editor.view().specs(revision.getNumber()), left))
-          .filter(StackRevision.Builder::getGood).forEach(revision -> revision.clearGood().setRolledBackBy(rollback.getNumber()));
-    }
+    return Optional.of(isWatched ? new Decision.BeginWatch() : new Decision.SucceedWithoutWatch());
   }
 
   /** The watch starts again whenever errors would prove nothing. A version that it cannot check is not good. */
-  private Optional<Consumer<StackEditor>> watch(StackView stack, Pass pass) {
+  private Optional<Decision> watch(StackView stack, Pass pass) {
     StackRevision revision = pass.revision();
     Instant now = pass.now();
     Optional<DeployStep> pooled = check.withPooledConnections(pass);
     if (pooled.isPresent()) {
       watchEnd = now.plus(WATCH);
-      return Optional.of(editor -> editor.view().service(pooled.get().getName()).ifPresent(editor::removeOldTasks));
+      return Optional.of(new Decision.RemoveOldTasks(pooled.get().getName()));
     }
     Optional<String> obstacle = check.whyInconclusive(pass);
     if (isVerified(revision) && (watchStart.isEmpty() || obstacle.isPresent())) {
@@ -221,13 +194,9 @@ final class Applying implements Phase {
       return Optional.empty();
     }
     if (obstacle.isPresent() && now.isAfter(watchStart.get().plus(MAX_WATCH))) {
-      return Optional.of(editor -> {
-        succeed(editor, revision);
-        editor.revision(revision.getNumber()).clearGood().setUnverified(true)
-            .addWarnings("the new version could not be checked, as " + obstacle.get());
-      });
+      return Optional.of(new Decision.EndUnverified(obstacle.get()));
     }
-    return now.isBefore(watchEnd) ? Optional.empty() : Optional.of(editor -> succeed(editor, revision));
+    return now.isBefore(watchEnd) ? Optional.empty() : Optional.of(new Decision.Succeed());
   }
 
   private static boolean isVerified(StackRevision revision) {
@@ -241,21 +210,12 @@ final class Applying implements Phase {
         .anyMatch(service -> RolloutPolicy.of(service.getSpec()).flatMap(RolloutPolicy::promoteAfter).isPresent());
   }
 
-  private static void succeed(StackEditor editor, StackRevision revision) {
-    editor.end(revision.getNumber(), State.SUCCEEDED);
-    editor.removeOldTasks();
+  private static Optional<Decision> supersede(DeployStep step, String verb) {
+    String message = "service " + step.getName() + " was " + verb + " by another command";
+    return Optional.of(new Decision.Supersede(step.getName(), message));
   }
 
-  private static Optional<Consumer<StackEditor>> supersede(StackRevision revision, DeployStep step, String verb) {
-    return Optional.of(editor -> {
-      editor.end(revision.getNumber(), State.SUPERSEDED).getFailureBuilder().setReason(Reason.OTHER_CLIENT)
-          .setService(step.getName()).setMessage("service " + step.getName() + " was " + verb + " by another command");
-      editor.discardTrials("another command");
-      editor.removeOldTasks();
-    });
-  }
-
-  private static Optional<Consumer<StackEditor>> fail(StackRevision revision, DeployFailure failure) {
-    return Optional.of(editor -> Restoring.begin(editor, revision.toBuilder().setFailure(failure).build()));
+  private static Optional<Decision> fail(DeployFailure failure) {
+    return Optional.of(new Decision.Fail(failure));
   }
 }

@@ -35,7 +35,6 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -123,7 +122,7 @@ public final class DeployLoop extends Reconciler<String> {
     enqueueAt(name, now.plus(TICK));
     if (run.write().isReady()) {
       StackView stack = new StackView(view, name);
-      run.phase().next(stack, active.get(), now).ifPresent(change -> commit(stack, run, change, now));
+      run.phase().next(stack, active.get(), now).ifPresent(decision -> commit(stack, active.get(), run, decision, now));
     }
   }
 
@@ -133,18 +132,18 @@ public final class DeployLoop extends Reconciler<String> {
       CheckContext context =
           new CheckContext(probes, counts, policy -> newBatchedCall(stack, policy), at -> enqueueAt(stack, at));
       return new Run(revision.getNumber(), isRestoring,
-          isRestoring ? new Restoring(environment) : new Applying(environment, context), newCall(stack, WRITES));
+          isRestoring ? new Restoring() : new Applying(context), newCall(stack, WRITES));
     });
   }
 
-  private void commit(StackView stack, Run run, Consumer<StackEditor> change, Instant now) {
+  private void commit(StackView stack, StackRevision revision, Run run, Decision decision, Instant now) {
     StackHistory seen = stack.history();
     String name = stack.name();
     Function<Transaction, Boolean> closure = Author.withAuthor(stack.content(run.revision()).getAuthor(), authors, tx -> {
       StackEditor editor = new StackEditor(tx, name, now);
       boolean isCurrent = editor.history().build().equals(seen);
       if (isCurrent) {
-        change.accept(editor);
+        new DecisionWriter(environment, editor, revision).write(decision);
         editor.save();
       }
       return isCurrent;

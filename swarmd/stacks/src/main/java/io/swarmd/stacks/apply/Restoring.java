@@ -2,23 +2,16 @@ package io.swarmd.stacks.apply;
 
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.DeployStep;
 import io.swarmd.api.v1.DeployStep.Action;
 import io.swarmd.api.v1.DeployStep.Progress;
 import io.swarmd.api.v1.StackRevision;
-import io.swarmd.api.v1.StackRevision.State;
-import io.swarmd.controlapi.call.Refusal;
-import io.swarmd.loop.Environment;
 import io.swarmd.model.stack.StackRecord;
-import io.swarmd.model.time.WireTime;
 import io.swarmd.stacks.revision.EarlierStack;
 import io.swarmd.stacks.revision.ServiceTasks;
-import io.swarmd.stacks.revision.ServiceWriter;
 import io.swarmd.stacks.revision.Specs;
 import io.swarmd.stacks.revision.StackEditor;
 import io.swarmd.stacks.revision.StackView;
-import io.swarmd.store.Table;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,43 +20,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 
-/** Returns a stack to the base of a failed revision. Each step can be repeated, so a new leader starts from the first. */
+/** Decides how a stack returns to the base of a failed revision. Each step can be repeated, so a new leader starts again. */
 final class Restoring implements Phase {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  private final Environment environment;
   private final Map<String, String> rejections = new LinkedHashMap<>();
   private String lastService = "";
   private Optional<Instant> deadline = Optional.empty();
 
-  Restoring(Environment environment) {
-    this.environment = environment;
-  }
-
-  /** The traffic returns to the old tasks in the transaction that records the failure. */
-  static void begin(StackEditor stack, StackRevision failed) {
-    stack.revision(failed.getNumber()).setState(State.RESTORING).clearWaitsFor().clearWaitMessage()
-        .setFailure(failed.getFailure().toBuilder().setAt(WireTime.timestamp(stack.now())));
-    stack.discardTrials(cause(failed));
-    Map<String, ServiceSpec> base = stack.view().specs(failed.getBase());
-    for (Service service : stack.overlapping()) {
-      ServiceSpec earlier = base.get(Specs.name(service.getSpec()));
-      if (restores(failed) && earlier != null && Specs.isSameVersion(service.getPreviousSpec(), earlier)) {
-        stack.switchBack(service, cause(failed));
-      }
-    }
-    stack.removeOldTasks();
-  }
-
-  private static String cause(StackRevision failed) {
-    return "a failed deploy: " + failed.getFailure().getMessage();
-  }
-
   /** A service that was broken before and was not changed is no reason to undo the rest. */
-  private static boolean restores(StackRevision failed) {
+  static boolean restores(StackRevision failed) {
     boolean wasBroken = StackRecord.step(failed, failed.getFailure().getService())
         .filter(step -> step.getAction() == Action.KEEP && !step.getWasRunning()).isPresent();
     return failed.getVerified() && failed.getBase() != 0 && !wasBroken;
@@ -75,7 +43,7 @@ final class Restoring implements Phase {
   }
 
   @Override
-  public Optional<Consumer<StackEditor>> next(StackView stack, StackRevision revision, Instant now) {
+  public Optional<Decision> next(StackView stack, StackRevision revision, Instant now) {
     EarlierStack base = EarlierStack.of(stack.specs(revision.getBase()), stack.currentSpecs());
     // New services first, as they may have the ports or volumes of pruned ones.
     List<DeployStep> steps = revision.getStepsList().reversed().stream()
@@ -83,24 +51,26 @@ final class Restoring implements Phase {
         .filter(step -> !rejections.containsKey(step.getName()))
         .sorted(Comparator.comparing(step -> base.specs().containsKey(step.getName()))).toList();
     // Once it waits, changes are those of other clients.
-    for (DeployStep step : revision.getWaitsFor().isEmpty() ? steps : List.<DeployStep>of()) {
-      Optional<Consumer<StackEditor>> write = undo(stack, revision, step, Optional.ofNullable(base.specs().get(step.getName())));
-      if (write.isPresent()) {
-        lastService = step.getName();
-        return write;
+    if (revision.getWaitsFor().isEmpty()) {
+      for (DeployStep step : steps) {
+        Optional<Decision> write = undo(stack, revision, step, Optional.ofNullable(base.specs().get(step.getName())));
+        if (write.isPresent()) {
+          lastService = step.getName();
+          return write;
+        }
       }
     }
     deadline = Optional.of(deadline.orElse(now.plus(TIMEOUT)));
     Optional<String> starting = steps.stream().filter(step -> isStarting(stack, step, base)).map(DeployStep::getName).findFirst();
     if (starting.isPresent() && now.isBefore(deadline.get())) {
-      return Phase.waitFor(revision, starting.get(), "restoring revision " + revision.getBase());
+      return Decision.waitFor(revision, starting.get(), "restoring revision " + revision.getBase());
     }
     List<String> notes = new ArrayList<>(restores(revision) ? base.notes() : List.of());
     notes.addAll(rejections.values());
     starting.ifPresent(name -> notes.add("service " + name + " has its old version again, but does not run yet"));
     boolean isRestored = revision.getBase() != 0 && notes.isEmpty() && restores(revision)
         && Specs.isSameStack(stack.specs(revision.getBase()), stack.currentSpecs());
-    return Optional.of(editor -> editor.end(revision.getNumber(), State.FAILED).setRestored(isRestored).addAllNotes(notes));
+    return Optional.of(new Decision.EndFailed(isRestored, notes));
   }
 
   private static boolean isStarting(StackView stack, DeployStep step, EarlierStack base) {
@@ -110,15 +80,16 @@ final class Restoring implements Phase {
         .filter(service -> !new ServiceTasks(service, stack.store()).isConverged()).isPresent();
   }
 
-  private Optional<Consumer<StackEditor>> undo(StackView stack, StackRevision revision, DeployStep step,
+  /** Empty if the service stays as it is. */
+  private static Optional<Decision> undo(StackView stack, StackRevision revision, DeployStep step,
       Optional<ServiceSpec> earlier) {
     Optional<Service> current = stack.service(step.getName());
     boolean isCause = step.getName().equals(revision.getFailure().getService());
     if (current.isPresent() && earlier.isPresent() && !differs(current.get(), earlier.get(), step)) {
       // A version that was broken before the deploy keeps its rollback target.
       boolean wasGood = step.getWasRunning() && !(isCause && step.getAction() == Action.KEEP);
-      return current.filter(service -> wasGood && !StackEditor.isPinned(service))
-          .map(_ -> editor -> editor.view().service(step.getName()).ifPresent(editor::pinRollback));
+      boolean needsPin = wasGood && !StackEditor.isPinned(current.get());
+      return needsPin ? Optional.of(new Decision.PinRollback(step.getName())) : Optional.empty();
     }
     boolean hasOwnFailureAction = isCause && step.getAction() == Action.UPDATE && !step.getVerified()
         && current.filter(service -> new ServiceTasks(service, stack.store()).isPaused()).isPresent();
@@ -126,37 +97,15 @@ final class Restoring implements Phase {
       return Optional.empty();
     }
     if (earlier.isEmpty()) {
-      return current.map(_ -> editor -> editor.view().service(step.getName()).ifPresent(writer(editor, revision)::remove));
+      return current.isPresent() ? Optional.of(new Decision.RemoveService(step.getName())) : Optional.empty();
     }
-    return earlier.filter(_ -> current.isPresent() || step.getAction() != Action.UPDATE)
-        .map(spec -> editor -> revert(editor, revision, spec));
+    boolean wasRemovedByUser = current.isEmpty() && step.getAction() == Action.UPDATE;
+    return wasRemovedByUser ? Optional.empty() : Optional.of(new Decision.Revert(earlier.get()));
   }
 
   private static boolean differs(Service current, ServiceSpec earlier, DeployStep step) {
     boolean wasScaled = step.getAction() == Action.UPDATE && step.getProgress() != Progress.PENDING && !current.hasScaling()
         && !current.getSpec().getReplicated().equals(earlier.getReplicated());
     return wasScaled || !Specs.isSameVersion(current.getSpec(), earlier);
-  }
-
-  private ServiceWriter writer(StackEditor editor, StackRevision revision) {
-    return new ServiceWriter(environment, editor.tx(), editor.view().name(), editor.view().content(revision.getNumber()));
-  }
-
-  private void revert(StackEditor editor, StackRevision revision, ServiceSpec earlier) {
-    String name = Specs.name(earlier);
-    if (editor.view().service(name).filter(service -> Specs.isSameVersion(service.getSpec(), earlier)).isEmpty()) {
-      writer(editor, revision).revert(earlier);
-    }
-    Service.Builder reverted = editor.view().service(name).orElseThrow().toBuilder();
-    if (!Specs.isSameVersion(reverted.getSpec(), earlier)) {
-      throw Refusal.failedPrecondition("its secrets or volumes have changed");
-    }
-    if (earlier.hasReplicated() && !reverted.hasScaling()) {
-      reverted.getSpecBuilder().setReplicated(earlier.getReplicated());
-    }
-    if (reverted.getUpdateStatus().getState() == UpdateState.ROLLBACK_STARTED) {
-      reverted.setUpdateStatus(editor.rollbackStatus(cause(revision)));
-    }
-    editor.pinRollback(editor.tx().update(Table.SERVICE, reverted.build()));
   }
 }

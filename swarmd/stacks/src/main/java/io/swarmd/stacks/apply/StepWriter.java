@@ -40,10 +40,13 @@ final class StepWriter {
 
   /** A job that this revision has not started, and that its writes could break. A rollback is too urgent to wait. */
   static Optional<String> runningJob(StackView stack, StackRevision revision) {
+    if (revision.getRollbackTo() != 0) {
+      return Optional.empty();
+    }
     return stack.services().stream().filter(service -> new ServiceTasks(service, stack.store()).isRunningJob())
         .map(service -> Specs.name(service.getSpec()))
         .filter(name -> StackRecord.step(revision, name).filter(step -> step.getProgress() != Progress.PENDING).isEmpty())
-        .findFirst().filter(_ -> revision.getRollbackTo() == 0);
+        .findFirst();
   }
 
   void write(List<DeployStep> steps) {

@@ -63,7 +63,16 @@ final class Overlap {
         .or(() -> when(serving.isEmpty(), "it has no running task"))
         .or(() -> involved.stream().flatMap(node -> OverlapObstacles.ofNode(node).stream()).findFirst())
         .or(() -> when(givesUpPort(old.getSpec()), "another service takes over its published port"))
-        .or(() -> byOrder(old, wanted, baseline)).or(() -> room.claim(next, nodes, serving));
+        .or(() -> byOrder(old, wanted, baseline)).or(() -> shortage(room.claim(next, nodes, serving)));
+  }
+
+  private static Optional<String> shortage(Room.Fit fit) {
+    return switch (fit) {
+      case Room.Fit.BesideOld() -> Optional.empty();
+      case Room.Fit.AfterOldStops(String shortage) -> Optional.of(shortage);
+      // Stopping the old tasks would not help, so they keep serving until the deploy fails.
+      case Room.Fit.Nowhere() -> Optional.empty();
+    };
   }
 
   /** Without an order, versions overlap only where that is known to help and to be safe. */

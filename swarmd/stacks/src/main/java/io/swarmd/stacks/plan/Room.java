@@ -38,34 +38,43 @@ final class Room {
     this.addresses = Suppliers.memoize(() -> new HeldAddresses(view, this::stays));
   }
 
-  /**
-   * Claims room for the new tasks next to the old ones. Returns what is lacking if they need the place of the old ones. If they
-   * fit nowhere, the old ones must keep serving, so that is no obstacle.
-   */
-  Optional<String> claim(Service next, List<Node> nodes, List<Task> old) {
+  /** Where the new tasks of a service fit. */
+  sealed interface Fit {
+
+    record BesideOld() implements Fit {}
+
+    /** @param shortage what both versions together lack */
+    record AfterOldStops(String shortage) implements Fit {}
+
+    /** Not even in the place of the old ones. */
+    record Nowhere() implements Fit {}
+  }
+
+  /** Finds where the new tasks fit. If that is beside the old ones, their room is no longer free for later services. */
+  Fit claim(Service next, List<Node> nodes, List<Task> old) {
     long replicas = next.getSpec().getReplicated().getReplicas();
     QuotaUse quota = QuotaUse.of(next.getSpec().getTask()).times(replicas);
     if (Teams.of(next, view).filter(QuotaUse::isLimited)
         .flatMap(team -> Teams.use(team, _ -> true, view).plus(added).rejection(team, quota)).isPresent()) {
-      return Optional.of(NO_ROOM);
+      return new Fit.AfterOldStops(NO_ROOM);
     }
     List<Network> networks = old.getFirst().getNetworksList().stream()
         .flatMap(attachment -> view.get(Table.NETWORK, attachment.getNetwork().getId()).stream()).toList();
     for (Network network : networks) {
       if (freeAddresses(network) < replicas && freeAddresses(network) + old.size() >= replicas) {
-        return Optional.of("network " + Table.NETWORK.objectName(network) + " has too few addresses for both versions");
+        return new Fit.AfterOldStops("network " + Table.NETWORK.objectName(network) + " has too few addresses for both versions");
       }
     }
     if (Available.asksForAny(Available.reservedBy(next.getSpec().getTask()))) {
       Optional<Map<String, Available>> left = place(next, nodes, List.of());
       if (left.isEmpty()) {
-        return place(next, nodes, old).map(_ -> NO_ROOM);
+        return place(next, nodes, old).isPresent() ? new Fit.AfterOldStops(NO_ROOM) : new Fit.Nowhere();
       }
       free.putAll(left.get());
     }
     added = added.plus(quota);
     networks.forEach(network -> freeAddresses.put(network.getId(), freeAddresses(network) - replicas));
-    return Optional.empty();
+    return new Fit.BesideOld();
   }
 
   /** No IPv6 subnet is that small. */

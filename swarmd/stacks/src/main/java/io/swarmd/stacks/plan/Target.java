@@ -57,7 +57,7 @@ public record Target(List<RevisionService> services, Predicate<String> prunes, l
         .filter(service -> !names.contains(Specs.name(service.getSpec())) && !prunes.test(Specs.name(service.getSpec())))
         .filter(service -> isUnfinished(open, service.getSpec()));
     return new Target(Stream.concat(carried, request.getServicesList().stream()).toList(), prunes, 0,
-        Optional.of(request.getVerify().getValue()).filter(_ -> request.hasVerify()), List.of());
+        request.hasVerify() ? Optional.of(request.getVerify().getValue()) : Optional.empty(), List.of());
   }
 
   private static boolean isUnfinished(StackRevision revision, ServiceSpec spec) {

@@ -70,7 +70,7 @@ public final class ServiceWriter {
     this.environment = environment;
     this.head = head;
     this.stack = new StackView(head, stack);
-    this.user = Optional.of(author.getUser()).filter(_ -> author.hasUser());
+    this.user = author.hasUser() ? Optional.of(author.getUser()) : Optional.empty();
     this.rights = POLICY.rightsOf(user, head);
   }
 

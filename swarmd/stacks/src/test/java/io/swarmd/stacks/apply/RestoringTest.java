@@ -14,7 +14,6 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.state.StateTransaction;
 import io.swarmd.store.state.StoreState;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class RestoringTest {
@@ -31,11 +30,13 @@ class RestoringTest {
     StackRevision failed = StackRevision.newBuilder().setNumber(2).setBase(1).setVerified(true)
         .addSteps(DeployStep.newBuilder().setName("shop_added").setAction(DeployStep.Action.CREATE)).build();
     StackEditor stack = new StackEditor(tx, "shop", environment.now());
-    Consumer<StackEditor> removal = new Restoring(environment).next(stack.view(), failed, environment.now()).orElseThrow();
+    Decision removal = new Restoring().next(stack.view(), failed, environment.now()).orElseThrow();
+    DecisionWriter writer = new DecisionWriter(environment, stack, failed);
 
-    removal.accept(stack);
+    writer.write(removal);
 
+    assertThat(removal).isEqualTo(new Decision.RemoveService("shop_added"));
     assertThat(stack.view().services()).isEmpty();
-    assertThatCode(() -> removal.accept(stack)).doesNotThrowAnyException();
+    assertThatCode(() -> writer.write(removal)).doesNotThrowAnyException();
   }
 }
