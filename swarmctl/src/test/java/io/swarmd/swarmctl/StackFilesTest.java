@@ -15,7 +15,6 @@ import io.swarmd.api.FileTarget;
 import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
-import io.swarmd.api.RemoveConfigRequest;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateConfigRequest;
@@ -38,6 +37,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How a deploy handles files and directories that services mount from the project directory. */
 class StackFilesTest {
@@ -275,14 +276,31 @@ class StackFilesTest {
   }
 
   @Test
-  void theConfigOfAMountThatIsGoneIsRemoved() throws IOException {
-    write("a", "rw-r--r--", "a");
-    deploy(web("./a:/a:ro"));
-    deploy(web("./a:/a:ro"));
-    assertThat(changes(RemoveConfigRequest.class)).isEmpty();
+  void uploadThatHasGrownOrVanishedDoesNotBecomeABind() throws IOException {
+    Path page = write("site/index.html", "rw-r--r--", "hello");
+    deploy(web("./site:/site:ro"));
+    line.control.changes.clear();
 
-    deploy("web: {image: nginx}");
-    assertThat(changes(RemoveConfigRequest.class)).hasSize(1);
+    writeNoise("site/photo", 1100 << 10);
+    assertRejected("cannot send ./site with the stack: it has 1100 KiB packed, and the limit is 1000 KiB; put it into the image, "
+        + "or mount a volume", web("./site:/site:ro"));
+    Files.move(page.getParent(), directory.resolve("elsewhere"));
+    assertRejected("mounts ./site, which does not exist: create it, or remove the mount", web("./site:/site:ro"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      configs | 17 | .file cannot be read from DUMP: it is larger than 16 MiB
+      configs | 5  | ' has 5 MiB, but must have less than 1000 KiB'
+      secrets | 5  | ' has 5 MiB, but must have less than 500 KiB'
+      """)
+  void fileThatIsTooLargeIsNamed(String kind, int mebibytes, String problem) throws IOException {
+    Path dump = Files.write(directory.resolve("dump.sql"), new byte[mebibytes << 20]);
+    Path file = Files.writeString(directory.resolve("compose.yaml"),
+        "services: {web: {image: nginx}}\n" + kind + ": {c: {file: dump.sql}}");
+
+    line.fails(file + ":2: " + kind + ".c" + problem.replace("DUMP", dump.toString()),
+        "stack", "deploy", "-c", file.toString(), "shop");
   }
 
   @Test

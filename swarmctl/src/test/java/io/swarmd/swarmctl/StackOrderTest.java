@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** In which order a deploy stores services, what it leaves alone, and how the waiting for it ends. */
+/** In which order a deploy stores services on managers before 0.6, what it leaves alone, and how the waiting for it ends. */
 class StackOrderTest {
 
   private static final String MIGRATED = """
@@ -93,7 +93,7 @@ class StackOrderTest {
     line.shows(command(services.replace("ann", "bob")));
 
     assertThat(updates()).filteredOn(update -> !update.getSkipUnchanged()).extracting(UpdateServiceRequest::getServiceId)
-        .containsExactly("db", "app");
+        .containsExactly("db", "app", "other");
   }
 
   @Test

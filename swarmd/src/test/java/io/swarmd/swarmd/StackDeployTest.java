@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import com.sun.management.ThreadMXBean;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -20,13 +22,18 @@ import io.swarmd.api.ListServicesRequest;
 import io.swarmd.api.Service;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.UpdateServiceRequest;
-import io.swarmd.api.v1.ApplyStackRequest;
 import io.swarmd.api.v1.DeployPreparationGrpc;
+import io.swarmd.api.v1.DeployStackRequest;
+import io.swarmd.api.v1.DeployStackResponse.Outcome;
 import io.swarmd.api.v1.PrepareDeployRequest;
+import io.swarmd.api.v1.StacksGrpc;
+import io.swarmd.api.v1.UploadDataRequest;
 import io.swarmd.api.v1.User;
 import io.swarmd.dockerapi.http.HttpEndpoint;
 import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
+import io.swarmd.model.service.Stack;
+import io.swarmd.model.stack.DeployRequests;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.swarmctl.SwarmctlMain;
 import io.swarmd.swarmctl.command.CommandContext;
@@ -34,19 +41,24 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongSupplier;
+import java.util.function.IntFunction;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -54,25 +66,31 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code swarmctl stack deploy} with a real manager. Each test has stacks of its own. */
 @Tag("longer")
 @Timeout(120)
 class StackDeployTest {
 
+  private static final List<String> READS = List.of("ListServices", "ListNetworks", "ListNodes", "GetRights", "Identify");
+
   private static LocalSwarm swarm;
   @TempDir private Path directory;
   private final List<String> calls = new CopyOnWriteArrayList<>();
   private String dockerHost = "unix:///none";
-  private boolean prepares = true;
-  private LongSupplier nanos = System::nanoTime;
+  /** The client dies when it would make one more call. */
+  private volatile int maxCalls = Integer.MAX_VALUE;
 
   private final ClientInterceptor counter = new ClientInterceptor() {
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-      calls.add(method.getBareMethodName());
-      if (!prepares && method.equals(DeployPreparationGrpc.getPrepareDeployMethod())) {
-        throw Status.INTERNAL.asRuntimeException();
+      synchronized (calls) {
+        if (calls.size() >= maxCalls) {
+          throw Status.UNAUTHENTICATED.withDescription("killed").asRuntimeException();
+        }
+        calls.add(method.getBareMethodName());
       }
       return next.newCall(method, options);
     }
@@ -97,7 +115,7 @@ class StackDeployTest {
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     PrintStream both = new PrintStream(output, true, StandardCharsets.UTF_8);
     SwarmctlMain.program(new CommandContext(InputStream.nullInputStream(), both, both, Map.of("DOCKER_HOST", dockerHost)::get,
-        _ -> ClientInterceptors.intercept(swarm.channel("m1"), counter), Instant::now, nanos, Thread::sleep))
+        _ -> ClientInterceptors.intercept(swarm.channel("m1"), counter), Instant::now, System::nanoTime, Thread::sleep))
         .run(arguments);
     return output.toString(StandardCharsets.UTF_8).replace(directory + "/", "");
   }
@@ -192,7 +210,7 @@ class StackDeployTest {
   }
 
   @Test
-  void anUnchangedDeployMakesOneCallAndPrintsTheSame() throws IOException {
+  void anUnchangedDeployReadsOnceAndSubmitsOnce() throws IOException {
     String file = """
         services:
           web: {image: img, configs: [pw], volumes: ['./pw:/pw:ro'], depends_on: [db], ports: ['7020:80'], deploy: {replicas: 0}}
@@ -204,21 +222,113 @@ class StackDeployTest {
     write("pw", "one");
     deploy("once", file, "--wait");
 
-    for (String flag : List.of("--detach", "--prune", "--wait")) {
-      prepares = true;
-      String output = deploy("once", file, flag);
-      assertThat(calls).as(flag).containsExactly("PrepareDeploy");
+    for (String flag : List.of("--detach", "--prune")) {
+      assertThat(deploy("once", file, flag)).contains("Service once_web is up to date");
+      assertThat(otherCalls()).as(flag).containsExactly("DeployStack");
+      assertThat(calls).doesNotHaveDuplicates();
+    }
+  }
 
-      prepares = false;
-      assertThat(deploy("once", file, flag)).contains("Service once_web is up to date").isEqualTo(output);
-      assertThat(calls).contains("ApplyStack").doesNotContain("GetStackHistory");
+  private List<String> otherCalls() {
+    return calls.stream().filter(call -> !READS.contains(call)).toList();
+  }
+
+  private String noise(int seed, int length) {
+    byte[] bytes = new byte[length * 3 / 4];
+    new Random(seed).nextBytes(bytes);
+    return Base64.getEncoder().encodeToString(bytes);
+  }
+
+  /** The names of the stack's networks, secrets, configs, homes and services. */
+  private List<String> objects(String stack) {
+    String all = Stream.of("network", "secret", "config", "volume", "service").map(kind -> swarmctl(kind, "ls"))
+        .collect(Collectors.joining());
+    return Pattern.compile(stack + "_\\w+").matcher(all).results().map(MatchResult::group).distinct().toList();
+  }
+
+  @Test
+  void clientThatDiesAfterAnyRequestLeavesAllOrNothing() throws IOException {
+    String file = """
+        services: {web: {image: img, secrets: [pw], configs: [a, b], volumes: ['data:/data'], deploy: {replicas: 0}}}
+        secrets: {pw: {file: ./pw}}
+        configs: {a: {file: ./a}, b: {file: ./b}}
+        volumes: {data: {}}
+        """;
+    write("pw", "one");
+    write("a", noise(1, 900 << 10));
+    write("b", noise(2, 900 << 10));
+
+    boolean isSubmitted = false;
+    for (int allowed = 0; !isSubmitted; allowed++) {
+      maxCalls = allowed;
+      String stack = "killed" + allowed;
+      assertThat(deploy(stack, file)).contains("killed");
+      isSubmitted = otherCalls().equals(List.of("DeployStack", "UploadData", "DeployStack"));
+      maxCalls = Integer.MAX_VALUE;
+      if (isSubmitted) {
+        await("the deploy").until(() -> swarmctl("stack", "history", stack).contains("succeeded"));
+        assertThat(objects(stack)).map(name -> name.replace(stack, ""))
+            .containsExactlyInAnyOrder("_default", "_pw", "_a", "_b", "_data", "_web");
+      } else {
+        assertThat(objects(stack)).as("after %d calls", allowed).isEmpty();
+        assertThat(allowed).isLessThan(READS.size() + 3);
+      }
+    }
+  }
+
+  @Test
+  void onlyChangedDataIsUploaded() throws IOException {
+    List<String> names = List.of("a", "b", "c", "d", "e", "f");
+    String file = "services: {web: {image: img, configs: " + names + ", deploy: {replicas: 0}}}\nconfigs: "
+        + names.stream().map(name -> name + ": {file: " + name + "}").collect(Collectors.joining(", ", "{", "}"));
+    for (String name : names) {
+      write(name, noise(name.hashCode(), 900 << 10));
     }
 
-    prepares = true;
-    AtomicLong minutes = new AtomicLong();
-    nanos = () -> TimeUnit.MINUTES.toNanos(minutes.incrementAndGet());
-    deploy("once", file);
-    assertThat(calls).as("with outdated responses").contains("ApplyStack");
+    assertThat(deploy("uploads", file, "--wait")).doesNotContain("Error").contains("Creating config uploads_f");
+    deploy("uploads", file);
+    assertThat(otherCalls()).containsExactly("DeployStack");
+    write("c", noise(0, 900 << 10));
+    assertThat(deploy("uploads", file, "--dry-run")).contains("Would update config uploads_c").containsOnlyOnce("update config");
+    deploy("uploads", file, "--wait");
+    assertThat(calls).as("the dry run has sent it").doesNotContain("UploadData");
+    assertThat(configs("uploads_web").get(2).equals(noise(0, 900 << 10))).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {200_000, 2_000_000})
+  void variableThatLinuxRejectsFailsTheDryRun(int length) throws IOException {
+    String file = "services:\n  web:\n    image: img\n    environment: {BLOB: " + "a".repeat(length) + "}";
+
+    for (String flag : List.of("--dry-run", "--wait")) {
+      assertThat(deploy("blob", file, flag))
+          .startsWith("Error: compose.yaml:4: services.web.environment is rejected: environment variable BLOB has ")
+          .contains("less than 128 KiB");
+    }
+    assertThat(objects("blob")).isEmpty();
+  }
+
+  @Test
+  void unchangedDeployAllocatesInProportionToItsSecrets() throws IOException {
+    assertThat(allocatedByUnchangedDeploy(500)).isLessThan(10 * allocatedByUnchangedDeploy(50));
+  }
+
+  /** By this client and the manager together. The least of three has the least of other work. */
+  private long allocatedByUnchangedDeploy(int count) throws IOException {
+    List<String> names = IntStream.range(0, count).mapToObj(number -> "s" + number).toList();
+    String files = names.stream().map(name -> name + ": {file: pw}").collect(Collectors.joining(", ", "{", "}"));
+    String file = "services: {web: {image: img, secrets: " + names + ", deploy: {replicas: 0}}}\nsecrets: " + files
+        + "\nconfigs: " + files;
+    write("pw", "one");
+    deploy("many" + count, file, "--wait");
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long least = Long.MAX_VALUE;
+    for (int round = 0; round < 3; round++) {
+      long before = threads.getTotalThreadAllocatedBytes();
+      assertThat(deploy("many" + count, file)).contains("is up to date");
+      least = Math.min(least, threads.getTotalThreadAllocatedBytes() - before);
+    }
+    return least;
   }
 
   @Test
@@ -272,27 +382,38 @@ class StackDeployTest {
         deploy("moved", file, "--resolve-image=always", "--wait");
         assertThat(service("moved_web").getSpec().getTask().getContainer().getImage()).endsWith(digest.get());
         deploy("moved", file, "--resolve-image=always");
-        assertThat(calls).containsExactly("PrepareDeploy");
+        assertThat(otherCalls()).containsExactly("DeployStack");
       }
     }
   }
 
   @Test
-  void preparedResponsesHaveTheRightsOfTheCaller() throws IOException {
-    deploy("hidden", "services: {web: {image: img, deploy: {replicas: 0}}}");
+  void requestHasTheRightsOfItsCaller() throws IOException {
+    write("pw", "one");
+    deploy("hidden", "services: {web: {image: img, deploy: {replicas: 0}}}\nsecrets: {pw: {file: pw}}");
     swarmctl("access", "apply",
         write("access.yml", "admins: [root]\nteams: {team: {members: [ann], stacks: [team]}}").toString());
     User ann = User.newBuilder().setName("ann").setWay(User.Way.CERTIFICATE).build();
-    PrepareDeployRequest request =
-        PrepareDeployRequest.newBuilder().setApply(ApplyStackRequest.newBuilder().setStack("hidden")).build();
-    var manager = DeployPreparationGrpc.newBlockingStub(swarm.channel("m1"));
+    var manager = StacksGrpc.newBlockingStub(swarm.channel("m1")).withInterceptors(CallingUser.sending(() -> ann));
+    DeployStackRequest.Builder guess = DeployStackRequest.newBuilder()
+        .putSecretDigests("hidden_pw", DeployRequests.digest(ByteString.copyFromUtf8("one")));
+    guess.addSecretsBuilder().getAnnotationsBuilder().setName("hidden_pw").putLabels(Stack.LABEL, "team");
     try {
-      assertThat(manager.prepareDeploy(request).toString()).contains("hidden_web");
-      assertThat(manager.withInterceptors(CallingUser.sending(() -> ann)).prepareDeploy(request).toString())
-          .contains("ListServices").doesNotContain("hidden_web");
+      guess.getApplyBuilder().setStack("hidden");
+      assertThatThrownBy(() -> manager.deployStack(guess.build())).hasMessageContaining("PERMISSION_DENIED");
+      assertThatThrownBy(() -> manager.uploadData(UploadDataRequest.newBuilder().setStack("hidden").build()))
+          .hasMessageContaining("PERMISSION_DENIED");
+      guess.getApplyBuilder().setStack("team");
+      assertThat(manager.deployStack(guess.build()).getOutcome()).as("a right guess shows nothing").isEqualTo(Outcome.NEEDS_DATA);
     } finally {
       swarmctl("access", "off", "--force");
     }
+  }
+
+  @Test
+  void clientOfTheSixthReleaseLearnsThatItCanSubmitARevision() {
+    assertThat(DeployPreparationGrpc.newBlockingStub(swarm.channel("m1")).prepareDeploy(PrepareDeployRequest.getDefaultInstance())
+        .getHasOlderManager()).isFalse();
   }
 
   @Test
@@ -437,11 +558,27 @@ class StackDeployTest {
         .containsPattern("Warning: .*no node meets node.hostname==m9");
   }
 
-  @Test
-  void stackThatExceedsARevisionIsWrittenByTheClient() throws IOException {
-    String service = "{image: img, deploy: {replicas: 0}, environment: {A: " + "a".repeat(100_000) + "}}";
+  private static String sixServices(IntFunction<String> value) {
+    return IntStream.range(0, 6).mapToObj(number -> "s" + number + ": {image: img, deploy: {replicas: 0}, environment: {A: "
+        + value.apply(number) + "}}").collect(Collectors.joining(", ", "services: {", "}"));
+  }
 
-    assertThat(deploy("large", "services: {a: &a " + service + ", b: *a, c: *a, d: *a, e: *a, f: *a}"))
-        .contains("Warning: this deploy is neither verified nor recorded", "512 KiB", "Creating service large_f");
+  @Test
+  void stackWithLargeSpecsHasRevisionsLikeAnyOther() throws IOException {
+    for (String letter : List.of("a", "b")) {
+      assertThat(deploy("large", sixServices(_ -> letter.repeat(100_000)), "--wait")).doesNotContain("Warning", "Error");
+    }
+
+    assertThat(swarmctl("stack", "rollback", "--wait", "large")).doesNotContain("Error");
+    assertThat(service("large_s5").getSpec().getTask().getContainer().getEnv(0)).startsWith("A=aaa");
+  }
+
+  @Test
+  void stackThatExceedsARevisionIsRejectedWhole() throws IOException {
+    for (String flag : List.of("--dry-run", "--wait")) {
+      assertThat(deploy("huge", sixServices(number -> "x" + noise(number, 125_000)), flag))
+          .startsWith("Error: services: even compressed, the specs of stack huge have").contains("512 KiB");
+    }
+    assertThat(objects("huge")).isEmpty();
   }
 }

@@ -10,13 +10,12 @@ import io.swarmd.api.v1.ImageCall;
 import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.api.v1.KeepImage;
 import io.swarmd.api.v1.PullProgress;
-import io.swarmd.api.v1.RevisionContent;
 import io.swarmd.dispatcher.image.KnownImage.Transfer;
 import io.swarmd.loop.Backoff;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.record.UnreadableRecordException;
-import io.swarmd.model.secret.InternalSecrets;
+import io.swarmd.model.stack.RevisionContents;
 import io.swarmd.model.stack.StackRecord;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Change;
@@ -233,7 +232,7 @@ public final class ImageReplication extends Reconciler<String> {
       case Service _ -> setNeeds(id, now, after.get(Table.SERVICE, id).stream().flatMap(service ->
           Stream.of(NeededImage.of(service.getPreviousSpec(), false), NeededImage.of(service.getSpec(), true))));
       case Secret _ -> setNeeds(id, now, UnreadableRecordException
-          .skipping(() -> InternalSecrets.read(after.get(Table.SECRET, id), RevisionContent.getDefaultInstance())).stream()
+          .skipping(() -> RevisionContents.read(after.get(Table.SECRET, id))).stream()
           .flatMap(content -> content.getServicesList().stream()).map(service -> NeededImage.of(service.getSpec(), false)));
       default -> images.keySet().forEach(this::enqueue);
     }

@@ -17,8 +17,8 @@ import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.InterruptNotice;
 import io.swarmd.swarmctl.command.Invocation;
-import io.swarmd.swarmctl.command.LeaderChange;
 import io.swarmd.swarmctl.command.Output;
+import io.swarmd.swarmctl.command.Retry;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.listing.Listing;
 import io.swarmd.swarmctl.service.LeaderRelease;
@@ -137,7 +137,7 @@ public final class StackBackupCommands {
   /** Managers back them up by themselves, once the stack's backups are on. */
   private static List<DataProtection> awaitImages(Invocation in) {
     for (; ; in.sleep(POLL_INTERVAL)) {
-      List<DataProtection> images = LeaderChange.retry(in, () -> data(in)).stream().filter(DataProtection::getIsImage).toList();
+      List<DataProtection> images = Retry.call(in, () -> data(in)).stream().filter(DataProtection::getIsImage).toList();
       if (images.stream().noneMatch(DataProtection::getIsPending)) {
         return images;
       }

@@ -21,7 +21,7 @@ import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Deadline;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
-import io.swarmd.swarmctl.command.LeaderChange;
+import io.swarmd.swarmctl.command.Retry;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.label.LabelChanges;
 import io.swarmd.swarmctl.lookup.Objects;
@@ -214,13 +214,13 @@ final class ClusterUpdate {
       Deadline deadline = in.deadline(TIMEOUT.name());
       String lastLine = "";
       while (true) {
-        Cluster cluster = LeaderChange.retry(in, () -> in.control().getCluster(
+        Cluster cluster = Retry.call(in, () -> in.control().getCluster(
             GetClusterRequest.newBuilder().setClusterId(clusterId).build())).getCluster();
         if (!cluster.getRootCa().hasRootRotation()) {
           printProgress(in, "root CA: " + RootRotationStatus.digest(cluster.getRootCa().getCaCert()));
           return;
         }
-        RootRotationStatus status = LeaderChange.retry(in, () -> RootRotationStatus.of(in, cluster));
+        RootRotationStatus status = Retry.call(in, () -> RootRotationStatus.of(in, cluster));
         if (lastLine.isEmpty()) {
           printProgress(in, "desired root digest: " + status.targetDigest());
         }

@@ -16,8 +16,8 @@ import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
-import io.swarmd.swarmctl.command.LeaderChange;
 import io.swarmd.swarmctl.command.Output;
+import io.swarmd.swarmctl.command.Retry;
 import io.swarmd.swarmctl.listing.Listing;
 import io.swarmd.swarmctl.lookup.Lookup;
 import io.swarmd.swarmctl.service.LeaderRelease;
@@ -83,7 +83,7 @@ final class SwarmBackupCommands {
     long wanted = state.getRequests();
     while (state.getPlacesCount() == 0 || state.getPlacesList().stream().anyMatch(place -> place.getRequests() < wanted)) {
       in.sleep(POLL_INTERVAL);
-      state = LeaderChange.retry(in, () -> state(in));
+      state = Retry.call(in, () -> state(in));
     }
     return state;
   }

@@ -1,9 +1,7 @@
 package io.swarmd.swarmctl.command;
 
 import com.google.common.base.Suppliers;
-import com.google.protobuf.ByteString;
 import io.grpc.Channel;
-import io.grpc.ClientInterceptors;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.CAGrpc;
@@ -20,7 +18,6 @@ import io.swarmd.api.v1.AuditGrpc;
 import io.swarmd.api.v1.BackupGrpc;
 import io.swarmd.api.v1.BackupTargetsGrpc;
 import io.swarmd.api.v1.CapacityGrpc;
-import io.swarmd.api.v1.DeployPreparationGrpc;
 import io.swarmd.api.v1.EvacuationsGrpc;
 import io.swarmd.api.v1.HistoryGrpc;
 import io.swarmd.api.v1.ImagesGrpc;
@@ -46,7 +43,6 @@ import io.swarmd.model.time.Durations;
 import io.swarmd.swarmctl.connection.Destination;
 import io.swarmd.swarmctl.connection.DockerHost;
 import io.swarmd.swarmctl.connection.GatewayChannel;
-import io.swarmd.swarmctl.connection.PreparedResponses;
 import io.swarmd.swarmctl.connection.ThisMachine;
 import io.swarmd.swarmctl.text.Moments;
 import java.io.IOException;
@@ -78,7 +74,6 @@ public final class Invocation {
   private final Map<String, List<String>> given;
   private final List<String> arguments;
   private final Supplier<Boolean> isOnManager = Suppliers.memoize(() -> ThisMachine.runs(connect(), usesUnixSocket()))::get;
-  private volatile Optional<PreparedResponses> prepared = Optional.empty();
   private ControlGrpc.ControlBlockingStub control;
   private LogsGrpc.LogsStub logs;
   private TaskConnectionsGrpc.TaskConnectionsBlockingV2Stub connections;
@@ -108,13 +103,7 @@ public final class Invocation {
   }
 
   private Channel connect() {
-    return ClientInterceptors.intercept(session.connect().apply(socket), prepared.stream().toList());
-  }
-
-  /** Lets later calls use these responses. Sleeping discards them, as a poll needs the current state. */
-  public void usePrepared(Map<String, ByteString> responses) {
-    prepared = Optional.of(new PreparedResponses(responses, session.nanos()));
-    control = null;
+    return session.connect().apply(socket);
   }
 
   public boolean usesUnixSocket() {
@@ -224,10 +213,6 @@ public final class Invocation {
   /** Changes the homes of volumes; managers of earlier releases do not have this service. */
   public VolumeHomesGrpc.VolumeHomesBlockingStub volumeHomes() {
     return VolumeHomesGrpc.newBlockingStub(connect());
-  }
-
-  public DeployPreparationGrpc.DeployPreparationBlockingStub deployPreparation() {
-    return DeployPreparationGrpc.newBlockingStub(connect()).withMaxInboundMessageSize(Integer.MAX_VALUE);
   }
 
   public StacksGrpc.StacksBlockingStub stacks() {
@@ -415,7 +400,6 @@ public final class Invocation {
 
   /** Sleeps; an interrupt ends the command. */
   public void sleep(Duration span) {
-    prepared.ifPresent(PreparedResponses::discard);
     try {
       session.pause().sleep(span);
     } catch (InterruptedException interrupted) {

@@ -5,12 +5,15 @@ import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeSpec;
 import io.swarmd.api.v1.ChangePlan;
+import io.swarmd.api.v1.DrainNodesRequest;
 import io.swarmd.api.v1.Evacuation;
+import io.swarmd.api.v1.MoveHomesRequest;
 import io.swarmd.api.v1.PlanAvailabilityRequest;
 import io.swarmd.model.node.Evacuations;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.text.VisibleText;
+import io.swarmd.model.time.WireTime;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.Flag;
@@ -20,8 +23,11 @@ import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.lookup.Objects;
 import io.swarmd.swarmctl.sticky.DrainedSlots;
 import io.swarmd.swarmctl.volume.DrainedVolumes;
+import io.swarmd.swarmctl.volume.LocalVolumes;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** {@code swarmctl node drain}. It asks and waits only on a terminal or with a flag, as scripts expect neither. */
 final class NodeDrain {
@@ -47,7 +53,6 @@ final class NodeDrain {
         List.of(DrainedVolumes.MOVE, DrainedVolumes.TO, DrainedSlots.DETACH, WAIT, TIMEOUT, YES), in -> new NodeDrain(in).run());
   }
 
-  /** All nodes are drained before the first move, so that no data goes to one that is next. */
   private void run() {
     boolean detaches = in.on(DrainedSlots.DETACH.name());
     if (detaches && in.on(WAIT.name())) {
@@ -57,10 +62,12 @@ final class NodeDrain {
       throw new UsageException(TIMEOUT.name() + " must be between 0 and 24h");
     }
     try {
-      in.forEachArgument(this::drain);
+      in.forEachArgument(this::prepare);
     } finally {
-      // The tasks with data on the drained nodes have stopped, also if another node was refused.
-      volumes.forEach(DrainedVolumes::begin);
+      // As with other commands, a node that is refused does not stop the others.
+      if (!drained.isEmpty()) {
+        submit();
+      }
     }
     if (!detaches) {
       volumes.forEach(DrainedVolumes::follow);
@@ -73,7 +80,8 @@ final class NodeDrain {
     }
   }
 
-  private void drain(String typed) {
+  /** Checks one node, and changes nothing. */
+  private void prepare(String typed) {
     Node node = Objects.node(in.control(), typed);
     boolean continues = in.on(DrainedVolumes.MOVE.name()) || in.on(WAIT.name()) || in.given(TIMEOUT.name())
         || (isInteractive && Evacuations.isMoving(node));
@@ -84,17 +92,41 @@ final class NodeDrain {
     Runnable sticky = DrainedSlots.of(in, node.getId());
     if (!NodeFitness.drained(node)) {
       own.omit(review(node));
-      NodeSpecs.write(in, node, node.getSpec().toBuilder().setAvailability(NodeSpec.Availability.DRAIN).build());
-      if (isInteractive) {
-        in.out().println(VisibleText.message("Draining " + NodeName.of(node) + "."));
-      }
     }
     volumes.add(own);
     slots.add(sticky);
     drained.add(node);
+  }
+
+  /** One request has all nodes and their moves, so managers finish the work without this client. */
+  private void submit() {
+    DrainNodesRequest.Builder request = DrainNodesRequest.newBuilder().addAllNodeIds(drained.stream().map(Node::getId).toList());
+    volumes.forEach(own -> own.move().ifPresent(request::addMoves));
     if (in.given(TIMEOUT.name())) {
-      unlessManagersAreOlder(() -> new NodeEvacuation(in, node, Evacuation.Cause.DRAIN).start(in.span(TIMEOUT.name())));
+      request.setTimeout(WireTime.span(in.span(TIMEOUT.name())));
     }
+    Map<String, String> targets = LocalVolumes.plan(() -> in.volumeHomes().drainNodes(request.build()).getNodesMap(),
+        () -> submitToOlderManager(request.getMovesList()));
+    if (isInteractive) {
+      drained.stream().filter(node -> !NodeFitness.drained(node))
+          .forEach(node -> in.out().println(VisibleText.message("Draining " + NodeName.of(node) + ".")));
+    }
+    volumes.forEach(own -> own.printStart(targets));
+  }
+
+  /** All nodes are drained before the first move, so that no data goes to one that is next. */
+  private Map<String, String> submitToOlderManager(List<MoveHomesRequest> moves) {
+    for (Node node : drained) {
+      if (!NodeFitness.drained(node)) {
+        NodeSpecs.write(in, node, node.getSpec().toBuilder().setAvailability(NodeSpec.Availability.DRAIN).build());
+      }
+      if (in.given(TIMEOUT.name())) {
+        unlessManagersAreOlder(() -> new NodeEvacuation(in, node, Evacuation.Cause.DRAIN).start(in.span(TIMEOUT.name())));
+      }
+    }
+    Map<String, String> targets = new HashMap<>();
+    moves.forEach(move -> targets.putAll(in.volumeHomes().moveHomes(move).getNodesMap()));
+    return targets;
   }
 
   /** Returns what it has printed. */

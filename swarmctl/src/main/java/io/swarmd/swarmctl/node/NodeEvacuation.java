@@ -10,7 +10,7 @@ import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
-import io.swarmd.swarmctl.command.LeaderChange;
+import io.swarmd.swarmctl.command.Retry;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -32,7 +32,7 @@ public final class NodeEvacuation {
 
   /** Like all calls here, this fails with UNIMPLEMENTED if the leader runs a release before 0.6. */
   public ChangePlan plan() {
-    return LeaderChange.retry(in, () -> in.evacuations().planEvacuation(request));
+    return Retry.call(in, () -> in.evacuations().planEvacuation(request));
   }
 
   public static void print(Invocation in, ChangePlan plan) {
@@ -44,7 +44,7 @@ public final class NodeEvacuation {
   /** May be repeated. */
   public void start(Duration timeout) {
     EvacuationRequest timed = request.toBuilder().setTimeout(WireTime.span(timeout)).build();
-    LeaderChange.retry(in, () -> in.evacuations().startEvacuation(timed));
+    Retry.call(in, () -> in.evacuations().startEvacuation(timed));
   }
 
   /** Returns when the node can be stopped. Fails if the evacuation times out or is cancelled. */
@@ -68,11 +68,11 @@ public final class NodeEvacuation {
   }
 
   private EvacuationProgress poll() {
-    return LeaderChange.retry(in, () -> in.evacuations().getEvacuation(request));
+    return Retry.call(in, () -> in.evacuations().getEvacuation(request));
   }
 
   /** Lets the node take tasks again, unless it is drained or paused. */
   public void end() {
-    LeaderChange.retry(in, () -> in.evacuations().endEvacuation(request));
+    Retry.call(in, () -> in.evacuations().endEvacuation(request));
   }
 }

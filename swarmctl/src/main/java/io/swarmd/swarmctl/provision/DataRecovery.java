@@ -8,7 +8,7 @@ import io.swarmd.api.v1.SetHomeRequest;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
-import io.swarmd.swarmctl.command.LeaderChange;
+import io.swarmd.swarmctl.command.Retry;
 import io.swarmd.swarmctl.volume.VolumeRunWatch;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,9 +27,9 @@ record DataRecovery(Invocation manager, LostNodesRequest request) {
   /** Returns the data that has no backup. */
   List<String> run() {
     List<Replacement> replacements =
-        LeaderChange.retry(manager, () -> manager.stackBackups().replaceLostNodes(request)).getReplacementsList();
+        Retry.call(manager, () -> manager.stackBackups().replaceLostNodes(request)).getReplacementsList();
     replacements.forEach(node -> manager.out().println("node " + node.getNewName() + " replaces " + node.getLostName()));
-    RestoreLostDataResponse begun = LeaderChange.retry(manager, () -> manager.stackBackups().restoreLostData(request));
+    RestoreLostDataResponse begun = Retry.call(manager, () -> manager.stackBackups().restoreLostData(request));
     begun.getRestoresList().forEach(restore -> manager.out().println(VolumeRunWatch.describe(restore)));
     manager.out().flush();
     manager.warn(begun.getWarningsList());

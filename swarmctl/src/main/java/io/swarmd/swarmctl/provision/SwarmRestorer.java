@@ -5,7 +5,7 @@ import io.swarmd.api.v1.LostNodesRequest;
 import io.swarmd.swarmctl.backup.RecoveryKeys;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
-import io.swarmd.swarmctl.command.LeaderChange;
+import io.swarmd.swarmctl.command.Retry;
 import io.swarmd.swarmctl.connection.DockerContext;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -57,7 +57,7 @@ record SwarmRestorer(Machines machines, RecoveryKeys keys, Founding founding, Op
   /** The checks of the new nodes would try to reach the lost ones. */
   @Override
   public void prepareSwarm(Invocation manager) {
-    LeaderChange.retry(manager, () -> manager.stackBackups().replaceLostNodes(LostNodesRequest.getDefaultInstance()));
+    Retry.call(manager, () -> manager.stackBackups().replaceLostNodes(LostNodesRequest.getDefaultInstance()));
   }
 
   /**

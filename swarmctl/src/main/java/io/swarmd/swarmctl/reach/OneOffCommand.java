@@ -24,7 +24,7 @@ import io.swarmd.model.time.WireTime;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
-import io.swarmd.swarmctl.command.LeaderChange;
+import io.swarmd.swarmctl.command.Retry;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.lookup.Objects;
 import io.swarmd.swarmctl.service.LeaderRelease;
@@ -119,7 +119,7 @@ public final class OneOffCommand {
         progress = in.nanos();
       } catch (StatusRuntimeException refused) {
         // The leader changes, or this manager does not have the task yet. A node starts a task once at most.
-        boolean isTransient = LeaderChange.mayHaveCaused(refused)
+        boolean isTransient = Retry.isTemporary(refused)
             || (refused.getStatus().getCode() == Status.Code.NOT_FOUND && !task.getId().isEmpty());
         if (!isTransient || in.nanos() - progress > OneOff.CONNECT_TIMEOUT.toNanos()) {
           throw refused;

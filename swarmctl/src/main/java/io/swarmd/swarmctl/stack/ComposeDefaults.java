@@ -23,8 +23,7 @@ final class ComposeDefaults {
       Annotations.Builder labels = spec.getAnnotations().toBuilder();
       source.container().containerName().ifPresent(value -> labels.putLabels(ServiceOption.CONTAINER_NAME.label(), value));
       // An existing worker may exit with 0 in order to be restarted.
-      boolean wasRestarted =
-          stored.services.containsKey(name) && !ServiceOption.MAY_COMPLETE.isOn(stored.services.get(name).getSpec());
+      boolean wasRestarted = stored.service(name).filter(old -> !ServiceOption.MAY_COMPLETE.isOn(old.getSpec())).isPresent();
       if (spec.hasReplicated() && !wasRestarted && Collections.disjoint(source.attributes(), RESTARTED_WITH)) {
         labels.putLabels(ServiceOption.MAY_COMPLETE.label(), "true");
       }

@@ -23,7 +23,7 @@ final class ComposeFiles {
   }
 
   static TestDeploymentRequest specs(Invocation in) {
-    return StackDeployment.specs(in, read(in, Optional.of(in.argument())));
+    return StackTranslation.forMember(in, read(in, Optional.of(in.argument())));
   }
 
   static void deploy(Invocation in) {

@@ -47,7 +47,7 @@ record CopiedStack(Invocation in, StackCopy copy, List<ServiceSpec> originals, S
     originals.forEach(spec -> request.addServicesBuilder().setSpec(copy.service(spec, networks, restored)));
     ApplyStackResponse response = RevisionProgress.retry(in, copy.name(),
         () -> in.stacks().withDeadlineAfter(StackSubmission.TIMEOUT).applyStack(request.build()));
-    response.getRevision().getStepsList().forEach(step -> StackSubmission.print(in, step));
+    response.getRevision().getStepsList().forEach(step -> DeployReport.print(in, step));
     in.warn(response.getWarningsList());
     new RevisionProgress(in, copy.name(), response).awaitWrites();
     in.err().println("Stack " + copy.name() + " is starting: see 'swarmctl stack ps " + copy.name() + "'.");

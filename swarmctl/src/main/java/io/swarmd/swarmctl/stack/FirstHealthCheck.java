@@ -27,12 +27,8 @@ final class FirstHealthCheck {
   /** Adds the label where needed, unless a manager is older: those reject unknown labels from team members. */
   static void waitFor(List<Node> managers, Map<String, ServiceSpec> specs) {
     if (LeaderRelease.isKnownToAll(managers, Release.FOURTH)) {
-      waitFor(specs);
+      specs.replaceAll((_, spec) -> isWaitedFor(spec) ? labelled(spec) : spec);
     }
-  }
-
-  static void waitFor(Map<String, ServiceSpec> specs) {
-    specs.replaceAll((_, spec) -> isWaitedFor(spec) ? labelled(spec) : spec);
   }
 
   static boolean isWaitedFor(ServiceSpec spec) {

@@ -24,14 +24,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -48,15 +46,12 @@ final class ProjectBinds {
   final List<Problem> warnings = new ArrayList<>();
   /** The configs and secrets that have seeded a volume and are no longer updated, with the warning for a changed directory. */
   final Map<String, Problem> usedSeeds = new LinkedHashMap<>();
-  /** Those that will seed a new volume. */
-  final Set<String> newSeeds = new LinkedHashSet<>();
 
   private final Project project;
   private final StackSpecs wanted;
   private final StoredStack stored;
   private final Predicate<Path> mayUseInPlace;
   private final boolean sendsAll;
-  private final Supplier<Optional<String>> noDirectories;
   private final List<Problem> problems;
   private final Set<Path> secretFiles;
   private final List<Bind> binds = new ArrayList<>();
@@ -73,11 +68,9 @@ final class ProjectBinds {
   /**
    * @param mayUseInPlace whether tasks can mount a local path: this machine is a node, and the user is permitted
    * @param sendsAll also upload paths that services so far mounted from their nodes
-   * @param noDirectories why the cluster does not support packed directories, if so
    */
   ProjectBinds(Project project, StackSpecs wanted, StoredStack stored, Predicate<Path> mayUseInPlace, boolean sendsAll,
-      Supplier<Optional<String>> noDirectories, List<Problem> problems) {
-    this.noDirectories = noDirectories;
+      List<Problem> problems) {
     this.project = project;
     this.wanted = wanted;
     this.stored = stored;
@@ -89,13 +82,8 @@ final class ProjectBinds {
 
   /** Changes the wanted services, and adds the configs and secrets that they need. */
   void translate() {
-    // A project in the root directory contains all paths, which then refer to the nodes.
-    if (project.directory().getNameCount() == 0) {
-      return;
-    }
     wanted.services.forEach((name, spec) -> spec.getTask().getContainer().getMountsList().stream()
-        .filter(mount -> mount.getType() == Mount.Type.BIND && !mount.getSource().contains("{{")
-            && isBelow(project.directory(), mount))
+        .filter(mount -> isInProject(project, mount) && !mount.getSource().contains("{{"))
         .forEach(mount -> binds.add(new Bind(name, mount, origin(name, mount)))));
     binds.forEach(this::translate);
   }
@@ -119,8 +107,9 @@ final class ProjectBinds {
           + " from the node that runs the task, as before: deploy with --send-files to upload it with the stack"));
       return;
     }
-    boolean inPlace = mayUseInPlace.test(bind.source());
     boolean hasData = binds.stream().anyMatch(other -> !other.mount().getReadonly() && other.source().startsWith(bind.source()));
+    // An upload does not turn into a bind because it has grown or vanished: edits would then be served without a deploy.
+    boolean inPlace = mayUseInPlace.test(bind.source()) && (hasData || !isUploaded(bind));
     if (inPlace && (hasData || Files.notExists(bind.source()))) {
       warnIf(!hasData, bind, "mounts " + displayPath(bind.source()) + ", which does not exist: the task gets an empty directory");
       return;
@@ -144,16 +133,24 @@ final class ProjectBinds {
    * one. Services that already get an upload keep it, so that they are not moved.
    */
   private Optional<Path> writtenByInactive(Bind bind) {
-    String upload = UploadedFileName.of(project.name(), relative(bind.source()), false);
+    if (isUploaded(bind)) {
+      return Optional.empty();
+    }
     return project.inactiveWrites().stream().filter(path -> new File(path).isAbsolute()).map(Path::of)
         .filter(path -> path.startsWith(project.directory()) && !path.equals(project.directory()))
         .flatMap(path -> bind.source().startsWith(path) ? Stream.of(path)
             : Stream.of(bind.source()).filter(path::startsWith).filter(mayUseInPlace))
-        .filter(_ -> !isUsedSecret(upload) && !isUsedConfig(upload)).min(Comparator.comparing(Path::getNameCount));
+        .min(Comparator.comparing(Path::getNameCount));
+  }
+
+  /** Whether services of the stack get this path as an upload now. */
+  private boolean isUploaded(Bind bind) {
+    String name = UploadedFileName.of(project.name(), relative(bind.source()), false);
+    return isUsedSecret(name) || isUsedConfig(name);
   }
 
   private Stream<ContainerSpec> storedContainers() {
-    return stored.services.values().stream().map(user -> user.getSpec().getTask().getContainer());
+    return stored.services().stream().map(user -> user.getSpec().getTask().getContainer());
   }
 
   private boolean isUsedSecret(String name) {
@@ -186,12 +183,12 @@ final class ProjectBinds {
   }
 
   private Stream<Mount> storedMounts(String service) {
-    return Stream.ofNullable(stored.services.get(service))
+    return stored.service(service).stream()
         .flatMap(found -> found.getSpec().getTask().getContainer().getMountsList().stream());
   }
 
   private Stream<Mount> allStoredMounts() {
-    return stored.services.keySet().stream().flatMap(this::storedMounts);
+    return storedContainers().flatMap(container -> container.getMountsList().stream());
   }
 
   /** Where running services have a path of the project. The project may have been in another directory at the last deploy. */
@@ -212,7 +209,7 @@ final class ProjectBinds {
 
   /** If so, the directory is mounted from the node, as in the releases that the cluster runs. */
   private boolean staysForOlderNodes(Bind bind) {
-    Optional<String> reason = noDirectories.get();
+    Optional<String> reason = stored.whyNoDirectories();
     reason.ifPresent(why -> warnings.add(problem(bind, "mounts " + bind.source()
         + " from the node that runs the task, and does not upload it: " + why)));
     return reason.isPresent();
@@ -311,7 +308,6 @@ final class ProjectBinds {
     try {
       if (isThere) {
         boolean isSecret = read(name, bind, directory, true).isPrivate();
-        newSeeds.add(name);
         change(bind, spec -> addReference(spec, name, isSecret, Optional.empty(), bind));
       }
     } catch (SentFile.UnsendableException unsent) {
@@ -371,9 +367,11 @@ final class ProjectBinds {
     return path.toString().replace(path.getFileSystem().getSeparator(), "/");
   }
 
-  /** A path of a node may have characters that Windows does not allow. */
-  static boolean isBelow(Path directory, Mount mount) {
-    return new File(mount.getSource()).isAbsolute() && Path.of(mount.getSource()).startsWith(directory);
+  /** Whether a mount binds a path below the project's directory. If that is the root, all paths refer to the nodes instead. */
+  static boolean isInProject(Project project, Mount mount) {
+    // A path of a node may have characters that Windows does not allow.
+    return mount.getType() == Mount.Type.BIND && project.directory().getNameCount() > 0
+        && new File(mount.getSource()).isAbsolute() && Path.of(mount.getSource()).startsWith(project.directory());
   }
 
   private String displayPath(Path source) {

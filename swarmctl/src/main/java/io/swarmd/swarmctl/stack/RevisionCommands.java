@@ -102,8 +102,8 @@ final class RevisionCommands {
         RevisionProgress.retry(in, stack, () -> in.stacks().withDeadlineAfter(StackSubmission.TIMEOUT).rollBackStack(request));
     StackRevision plan = response.getRevision();
     in.out().println("Rolling back stack " + stack + " to revision " + plan.getRollbackTo());
-    plan.getStepsList().forEach(step -> StackSubmission.print(in, step));
-    StackSubmission.printMethods(in, response.toBuilder().clearSuggestsVerify().build());
+    plan.getStepsList().forEach(step -> DeployReport.print(in, step));
+    DeployReport.printMethods(in, response.toBuilder().clearSuggestsVerify().build());
     in.warn(plan.getNotesList());
     in.warn(response.getWarningsList());
     new RevisionProgress(in, stack, response).follow(() -> services.stream().filter(service -> !service.hasJobStatus()).toList());

@@ -48,6 +48,7 @@ final class ServiceImages {
   private final Project project;
   private final boolean builds;
   private final Set<String> unbuilt = new HashSet<>();
+  private final Set<String> notUploaded = new HashSet<>();
   private final Map<String, Optional<RegistryImage>> lookups = new HashMap<>();
   /** Names of images of this machine's Engine, by service. */
   private final Map<String, String> local = new HashMap<>();
@@ -72,6 +73,17 @@ final class ServiceImages {
   /** The names of the services whose images were not built, although a deploy would. */
   Set<String> unbuilt() {
     return unbuilt;
+  }
+
+  /** The names of the services whose images only this machine may have, and that a deploy would upload. */
+  Set<String> notUploaded() {
+    return notUploaded;
+  }
+
+  /** Whether {@link #choose} may build or upload an image. */
+  boolean mayBuild() {
+    return builds
+        && project.services().values().stream().anyMatch(service -> service.build().isPresent() || isNeverPulled(service));
   }
 
   /**
@@ -193,6 +205,8 @@ final class ServiceImages {
     }
     if (builds) {
       new ImageUpload(in, program).sendIfMissing(image);
+    } else {
+      notUploaded.add(wanted.getAnnotations().getName());
     }
     return DeploySpecs.withBuild(wanted, image, platform.size() < 2 ? List.of()
         : List.of(Platform.newBuilder().setOs(platform.get(0)).setArchitecture(platform.get(1)).build()));

@@ -2,13 +2,13 @@ package io.swarmd.swarmctl.stack;
 
 import io.swarmd.api.Annotations;
 import io.swarmd.api.ListServiceStatusesResponse.ServiceStatus;
+import io.swarmd.api.ListServicesRequest;
 import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Service;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.TestDeploymentRequest;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.Stack;
-import io.swarmd.model.stack.DeployRequests;
 import io.swarmd.model.status.StatusRules;
 import io.swarmd.model.visibility.VisibleFields;
 import io.swarmd.swarmctl.backup.StackBackupCommands;
@@ -135,7 +135,9 @@ public final class StackCommands {
 
   /** @param stack empty for all */
   static List<Service> services(Invocation in, String stack) {
-    return in.control().listServices(DeployRequests.services(stack)).getServicesList().stream()
+    ListServicesRequest.Builder request = ListServicesRequest.newBuilder();
+    request.getFiltersBuilder().putLabels(Stack.LABEL, stack);
+    return in.control().listServices(request.build()).getServicesList().stream()
         .sorted(Comparator.comparing(service -> service.getSpec().getAnnotations().getName())).toList();
   }
 

@@ -18,6 +18,7 @@ import io.swarmd.compose.project.Network;
 import io.swarmd.compose.project.Project;
 import io.swarmd.compose.project.Service;
 import io.swarmd.model.network.FixedAddresses;
+import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.startorder.StartOrder;
@@ -35,6 +36,7 @@ final class StackSpecs {
   static final String SERVICE = "service";
   static final String SECRET = "secret";
   static final String CONFIG = "config";
+  static final String NETWORK = "network";
   static final String BRIDGE = "bridge";
 
   final List<Problem> warnings = new ArrayList<>();
@@ -70,18 +72,6 @@ final class StackSpecs {
         .ifPresent(data -> add(secretSpec(secret, data), List.of("secrets", key))));
     project.configs().forEach((key, config) -> data("configs", key, config)
         .ifPresent(data -> add(configSpec(config, data), List.of("configs", key))));
-  }
-
-  /** A copy. It reads no file again, as a secret may come from a pipe. */
-  StackSpecs(StackSpecs other) {
-    project = other.project;
-    problems = new ArrayList<>();
-    services.putAll(other.services);
-    networks.putAll(other.networks);
-    secrets.putAll(other.secrets);
-    configs.putAll(other.configs);
-    volumes.putAll(other.volumes);
-    origins.putAll(other.origins);
   }
 
   private void addServices() {
@@ -164,7 +154,7 @@ final class StackSpecs {
       spec.getAnnotationsBuilder().putLabels(FixedAddresses.RESERVED_LABEL, fixed);
     }
     networks.putIfAbsent(name(network), spec.build());
-    origins.putIfAbsent(List.of("network", name(network)), List.of("networks", key));
+    origins.putIfAbsent(List.of(NETWORK, name(network)), List.of("networks", key));
   }
 
   private Optional<ByteString> data(String kind, String key, FileObject object) {
@@ -173,7 +163,12 @@ final class StackSpecs {
     }
     try {
       ByteString data = ByteString.copyFrom(project.content(kind, key, FileAccess.local()));
-      if (data.isEmpty()) {
+      if (data.size() >= SentFile.CONFIG_BOUND) {
+        // Managers could not even receive the largest ones.
+        int bound = kind.equals("secrets") ? SentFile.SECRET_BOUND : SentFile.CONFIG_BOUND;
+        problems.add(project.problem("has " + Amounts.bytes(data.size()) + ", but must have less than " + Amounts.bytes(bound),
+            kind, key));
+      } else if (data.isEmpty()) {
         // An update without data would keep the old data.
         problems.add(project.problem("is empty, but a cluster cannot store an empty " + kind + ": add at least a newline",
             kind, key));

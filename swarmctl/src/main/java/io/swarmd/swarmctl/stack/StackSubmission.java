@@ -1,143 +1,167 @@
 package io.swarmd.swarmctl.stack;
 
-import com.google.protobuf.BoolValue;
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.swarmd.api.ConfigSpec;
+import io.swarmd.api.SecretSpec;
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.api.v1.ApplyStackRequest;
-import io.swarmd.api.v1.ApplyStackResponse;
-import io.swarmd.api.v1.DeployOptions;
-import io.swarmd.api.v1.DeployStep;
-import io.swarmd.api.v1.PrepareDeployRequest;
-import io.swarmd.api.v1.PrepareDeployResponse;
-import io.swarmd.api.v1.RevisionService;
-import io.swarmd.compose.project.Project;
-import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.api.v1.DeployStackRequest;
+import io.swarmd.api.v1.DeployStackResponse;
+import io.swarmd.api.v1.DeployStackResponse.Outcome;
+import io.swarmd.api.v1.UploadDataRequest;
 import io.swarmd.model.release.Release;
-import io.swarmd.model.stack.RevisionText;
-import io.swarmd.model.text.VisibleText;
-import io.swarmd.proto.ReasonTrailer;
+import io.swarmd.model.resource.Amounts;
+import io.swarmd.model.stack.DeployRequests;
 import io.swarmd.swarmctl.command.CommandException;
-import io.swarmd.swarmctl.command.FailureReason;
 import io.swarmd.swarmctl.command.InterruptNotice;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.Retry;
+import io.swarmd.swarmctl.service.LeaderRelease;
 import io.swarmd.swarmctl.service.progress.RevisionProgress;
-import io.swarmd.swarmctl.service.progress.StackProgress;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** Submits the services of a stack to the managers as one revision. */
+/** Sends the request of a deploy, and repeats it until the managers have all data and all images. */
 final class StackSubmission {
 
   /** Managers may ask a registry for each service. */
   static final Duration TIMEOUT = Duration.ofMinutes(5);
 
+  /** Managers accept 4 MiB per request. */
+  private static final int MAX_REQUEST_BYTES = (4 << 20) - (64 << 10);
+  /** Small data is sent along, which saves a round trip when it has changed. */
+  private static final int MAX_INLINE_BYTES = 32 << 10;
+  private static final int MAX_TOTAL_INLINE_BYTES = 1 << 20;
+  /** Only a new leader, or a full cache, makes managers ask for the same data again. */
+  private static final int MAX_UPLOAD_ROUNDS = 3;
+
   private final Invocation in;
-  private final Project project;
-  private final DeployOptions options;
-  private boolean isSupported;
+  private final StoredStack stored;
+  private final Map<String, ByteString> dataByDigest = new HashMap<>();
+  private final Set<String> pulled = new HashSet<>();
 
-  StackSubmission(Invocation in, Project project) {
+  StackSubmission(Invocation in, StoredStack stored) {
     this.in = in;
-    this.project = project;
-    this.options = RevisionProgress.options(in).toBuilder().setAcceptChanges(in.on(StackCommands.ACCEPT.name())).build();
+    this.stored = stored;
   }
 
-  /** The first call of a deploy. If that changes nothing, the response answers all others. */
-  void prepare(StackSpecs wanted) {
-    PrepareDeployRequest request = ExpectedDeploy.of(in, project, wanted).setApply(request(List.of())).build();
+  /** Returns a response that is accepted or rejected. */
+  DeployStackResponse submit(DeployStackRequest request) {
     try {
-      PrepareDeployResponse prepared = in.deployPreparation().withDeadlineAfter(TIMEOUT).prepareDeploy(request);
-      in.usePrepared(prepared.getResponsesMap());
-      isSupported = !prepared.getHasOlderManager();
+      return exchange(withDigests(request));
     } catch (StatusRuntimeException failed) {
-      if (failed.getStatus().getCode() == Status.Code.UNAVAILABLE) {
+      // An older manager may deny unknown methods to all but admins.
+      boolean mayBeUnknown = failed.getStatus().getCode() == Status.Code.PERMISSION_DENIED
+          && !LeaderRelease.isKnownToAll(stored.managers(), Release.SEVENTH);
+      if (failed.getStatus().getCode() != Status.Code.UNIMPLEMENTED && !mayBeUnknown) {
         throw failed;
       }
-      // The deploy's own calls report other errors.
-      isSupported = failed.getStatus().getCode() != Status.Code.UNIMPLEMENTED;
     }
+    return new OlderManagerDeploy(in, stored, request).run();
   }
 
-  /** False for managers before 0.6, and for Docker's. */
-  boolean isSupported() {
-    if (!isSupported && in.on(StackCommands.VERIFY.name())) {
-      throw new CommandException(StackCommands.VERIFY.name() + " needs swarmd " + Release.SIXTH + " or later on all managers");
-    }
-    return isSupported;
-  }
-
-  /** Empty if the stack is too large for a revision. */
-  Optional<ApplyStackResponse> submit(List<RevisionService> services) {
-    ApplyStackRequest request = request(services).build();
-    try (InterruptNotice _ = new InterruptNotice(in,
-        "Interrupted: managers apply all of this deploy or none of it; see 'stack history " + project.name() + "'")) {
-      return Optional.of(
-          RevisionProgress.retry(in, project.name(), () -> in.stacks().withDeadlineAfter(TIMEOUT).applyStack(request)));
-    } catch (StatusRuntimeException failed) {
-      if (!ReasonCode.TOO_LARGE.matches(ReasonTrailer.read(failed), failed.getMessage())
-          && failed.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED) {
-        throw failed;
+  private DeployStackResponse exchange(DeployStackRequest request) {
+    String stack = request.getApply().getStack();
+    int uploads = 0;
+    while (true) {
+      DeployStackResponse response = send(request);
+      if (!request.getApply().getOptions().getDryRun()) {
+        response.getPulledImagesList().stream().filter(pulled::add).forEach(image -> in.out().println("Pulling " + image));
+        in.out().flush();
       }
-      in.warn(List.of("this deploy is neither verified nor recorded: " + FailureReason.of(failed.getStatus())));
-      return Optional.empty();
-    }
-  }
-
-  private ApplyStackRequest.Builder request(List<RevisionService> services) {
-    ApplyStackRequest.Builder request = ApplyStackRequest.newBuilder().setStack(project.name()).addAllServices(services)
-        .setPrune(in.on(StackCommands.PRUNE.name())).setOptions(options);
-    project.inactiveServices().forEach(key -> request.addNotPruned(ServiceTranslation.name(project, key)));
-    if (in.given(StackCommands.VERIFY.name())) {
-      request.setVerify(BoolValue.of(in.on(StackCommands.VERIFY.name())));
-    }
-    return request;
-  }
-
-  /** Prints how managers would replace the tasks. Returns the names of the files that revisions need. */
-  List<String> preview(List<ServiceSpec> specs) {
-    ApplyStackRequest.Builder request =
-        request(specs.stream().map(spec -> RevisionService.newBuilder().setSpec(spec).build()).toList());
-    request.getOptionsBuilder().setDryRun(true);
-    try {
-      ApplyStackResponse plan = in.stacks().withDeadlineAfter(TIMEOUT).applyStack(request.build());
-      printMethods(in, plan);
-      if (plan.getRevision().hasFailure()) {
-        in.warn(List.of(plan.getRevision().getFailure().getMessage()));
-      }
-      return plan.getNeededFilesList();
-    } catch (StatusRuntimeException needsNewObjects) {
-      in.warn(List.of("cannot tell yet which services would stop first: " + FailureReason.of(needsNewObjects.getStatus())));
-      return List.of();
-    }
-  }
-
-  /** Prints the line of one step. */
-  static void print(Invocation in, DeployStep step) {
-    String id = " (id: " + step.getServiceId() + ")";
-    switch (step.getAction()) {
-      case CREATE -> in.out().println("Creating service " + step.getName());
-      case UPDATE -> in.out().println("Updating service " + step.getName() + id);
-      case REMOVE -> in.out().println("Removing service " + step.getName());
-      case KEEP, UNRECOGNIZED -> {
-        if (!in.writesToTerminal() || !StackProgress.isDrawn(in)) {
-          in.out().println("Service " + step.getName() + " is up to date" + id);
+      if (response.getOutcome() == Outcome.NEEDS_DATA) {
+        if (++uploads > MAX_UPLOAD_ROUNDS) {
+          throw new CommandException("managers keep losing the uploaded secrets and configs: try again when other deploys end");
         }
+        upload(stack, response.getMissingDigestsList().stream().map(dataByDigest::get).toList());
+      } else if (response.getOutcome() != Outcome.PULLING) {
+        return response;
       }
     }
-    in.out().flush();
   }
 
-  static void printMethods(Invocation in, ApplyStackResponse plan) {
-    if (in.on(StackCommands.QUIET.name())) {
-      return;
+  private DeployStackResponse send(DeployStackRequest request) {
+    String stack = request.getApply().getStack();
+    Supplier<DeployStackResponse> call =
+        () -> in.stacks().withDeadlineAfter(TIMEOUT).withMaxInboundMessageSize(Integer.MAX_VALUE).deployStack(request);
+    if (request.getSkipImages() || request.getApply().getOptions().getDryRun()) {
+      return Retry.call(in, call);
     }
-    plan.getRevision().getStepsList().stream().flatMap(step -> RevisionText.noOverlap(step).stream()).map(VisibleText::value)
-        .forEach(in.err()::println);
-    if (plan.getSuggestsVerify()) {
-      in.err().println("Hint: deploy this stack once with " + StackCommands.VERIFY.name()
-          + ", and its old version will serve until a new one works");
+    try (InterruptNotice _ = new InterruptNotice(in,
+        "Interrupted: managers apply all of this deploy or none of it; see 'stack history " + stack + "'")) {
+      return RevisionProgress.retry(in, stack, call);
     }
+  }
+
+  /** Replaces larger data by its digest, so that only what has changed travels. */
+  private DeployStackRequest withDigests(DeployStackRequest complete) {
+    DeployStackRequest.Builder request = complete.toBuilder();
+    long total = Stream.concat(complete.getSecretsList().stream().map(SecretSpec::getData),
+        complete.getConfigsList().stream().map(ConfigSpec::getData)).mapToLong(ByteString::size)
+        .filter(size -> size <= MAX_INLINE_BYTES).sum();
+    int maxInline = total <= MAX_TOTAL_INLINE_BYTES ? MAX_INLINE_BYTES : 0;
+    for (SecretSpec.Builder spec : request.getSecretsBuilderList()) {
+      if (spec.getData().size() > maxInline) {
+        request.putSecretDigests(spec.getAnnotations().getName(), remember(spec.getData()));
+        spec.clearData();
+      }
+    }
+    for (ConfigSpec.Builder spec : request.getConfigsBuilderList()) {
+      if (spec.getData().size() > maxInline) {
+        request.putConfigDigests(spec.getAnnotations().getName(), remember(spec.getData()));
+        spec.clearData();
+      }
+    }
+    return requireFits(request.build());
+  }
+
+  private String remember(ByteString data) {
+    String digest = DeployRequests.digest(data);
+    dataByDigest.put(digest, data);
+    return digest;
+  }
+
+  private static DeployStackRequest requireFits(DeployStackRequest request) {
+    if (request.getSerializedSize() <= MAX_REQUEST_BYTES) {
+      return request;
+    }
+    ServiceSpec largest = DeployRequests.specs(request).stream().max(Comparator.comparing(ServiceSpec::getSerializedSize))
+        .orElse(ServiceSpec.getDefaultInstance());
+    throw new CommandException("the stack's specs have " + Amounts.bytes(request.getSerializedSize())
+        + ", and the limit is 4 MiB. The largest is that of " + largest.getAnnotations().getName()
+        + ": move large values into configs");
+  }
+
+  private void upload(String stack, List<ByteString> missing) {
+    long total = missing.stream().mapToLong(ByteString::size).sum();
+    if (total > DeployRequests.MAX_UPLOAD_BYTES) {
+      throw new CommandException("the new and changed secrets and configs have " + Amounts.bytes(total)
+          + ", and the limit for one deploy is " + Amounts.bytes(DeployRequests.MAX_UPLOAD_BYTES)
+          + ": create some first, and declare them external");
+    }
+    UploadDataRequest.Builder batch = UploadDataRequest.newBuilder().setStack(stack);
+    long bytes = 0;
+    for (ByteString data : missing) {
+      if (bytes + data.size() > MAX_REQUEST_BYTES / 2) {
+        sendBatch(batch.build());
+        batch.clearData();
+        bytes = 0;
+      }
+      batch.addData(data);
+      bytes += data.size();
+    }
+    sendBatch(batch.build());
+  }
+
+  private void sendBatch(UploadDataRequest request) {
+    Retry.call(in, () -> in.stacks().withDeadlineAfter(TIMEOUT).uploadData(request));
   }
 }

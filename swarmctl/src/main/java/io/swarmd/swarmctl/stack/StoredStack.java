@@ -1,71 +1,75 @@
 package io.swarmd.swarmctl.stack;
 
-import com.google.common.collect.Maps;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Config;
-import io.swarmd.api.ConfigSpec;
+import io.swarmd.api.ListConfigsRequest;
 import io.swarmd.api.ListNetworksRequest;
-import io.swarmd.api.ListVolumesRequest;
+import io.swarmd.api.ListSecretsRequest;
 import io.swarmd.api.Network;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
-import io.swarmd.api.ServiceSpec;
-import io.swarmd.api.Volume;
+import io.swarmd.api.v1.GetRightsRequest;
+import io.swarmd.api.v1.GetRightsResponse;
 import io.swarmd.compose.project.FileObject;
 import io.swarmd.compose.project.Project;
-import io.swarmd.model.stack.DeployRequests;
-import io.swarmd.model.stack.DeploySpecs;
+import io.swarmd.model.feature.Need;
+import io.swarmd.model.placement.NodeRules;
+import io.swarmd.model.release.Release;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Pending;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.nio.file.Path;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
-/** The stored objects that a stack has or uses, by name. A deploy adds those it stores. */
+/** What the translation of a project needs to know of the cluster. It is read once, in one round trip. */
 final class StoredStack {
 
-  /** Those of the stack. */
-  final Map<String, Service> services = new LinkedHashMap<>();
-  /** Ids. */
-  final Map<String, String> networks = new HashMap<>();
-  /** All that existed before the deploy. */
-  final List<Network> existingNetworks = new ArrayList<>();
-  final Map<String, Secret> secrets = new TreeMap<>();
-  final Map<String, Config> configs = new TreeMap<>();
-  /** Cluster volumes. */
-  final Set<String> volumes = new HashSet<>();
-  private final Supplier<List<Node>> nodes;
+  private final Map<String, Service> services = new LinkedHashMap<>();
+  private final List<Network> networks;
+  private final List<Node> nodes;
+  private final Optional<Set<Path>> allowedPaths;
+  private final List<String> externalSecrets;
+  private final List<String> externalConfigs;
 
-  /** A stack of which nothing is stored. */
-  StoredStack() {
-    nodes = List::of;
+  StoredStack(Invocation in, Project project) {
+    Pending<List<Network>> allNetworks =
+        Pending.start(() -> in.control().listNetworks(ListNetworksRequest.getDefaultInstance()).getNetworksList());
+    Pending<List<Secret>> secrets = Pending.start(() -> secrets(in, externalNames(project.secrets())));
+    Pending<List<Config>> configs = Pending.start(() -> configs(in, externalNames(project.configs())));
+    Pending<List<Node>> allNodes = Pending.start(() -> visibleNodes(in));
+    Pending<Optional<Set<Path>>> paths = Pending.start(() -> queryAllowedPaths(in));
+    // The invocation remembers the result.
+    Pending.start(in::isOnManager);
+    StackCommands.services(in, project.name()).forEach(service -> services.put(name(service), service));
+    networks = allNetworks.get();
+    nodes = allNodes.get();
+    allowedPaths = paths.get();
+    externalSecrets = secrets.get().stream().map(secret -> secret.getSpec().getAnnotations().getName()).toList();
+    externalConfigs = configs.get().stream().map(config -> config.getSpec().getAnnotations().getName()).toList();
   }
 
-  StoredStack(Invocation in, Project project, StackSpecs wanted) {
-    var allNetworks = Pending.start(() -> in.control().listNetworks(ListNetworksRequest.getDefaultInstance()));
-    var itsSecrets =
-        Pending.start(() -> in.control().listSecrets(DeployRequests.secrets(project.name(), names(project.secrets()))));
-    var itsConfigs =
-        Pending.start(() -> in.control().listConfigs(DeployRequests.configs(project.name(), names(project.configs()))));
-    Supplier<List<Volume>> allVolumes = wanted.volumes.isEmpty() ? List::of
-        : Pending.start(() -> in.control().listVolumes(ListVolumesRequest.getDefaultInstance()).getVolumesList());
-    nodes = Pending.start(() -> visibleNodes(in));
+  private static List<String> externalNames(Map<String, FileObject> objects) {
+    return objects.values().stream().filter(FileObject::external).map(FileObject::name).toList();
+  }
 
-    StackCommands.services(in, project.name()).forEach(service -> services.put(name(service), service));
-    existingNetworks.addAll(allNetworks.get().getNetworksList());
-    existingNetworks.forEach(network -> networks.put(network.getSpec().getAnnotations().getName(), network.getId()));
-    itsSecrets.get().getSecretsList().forEach(secret -> secrets.put(secret.getSpec().getAnnotations().getName(), secret));
-    itsConfigs.get().getConfigsList().forEach(config -> configs.put(config.getSpec().getAnnotations().getName(), config));
-    allVolumes.get().forEach(volume -> volumes.add(volume.getSpec().getAnnotations().getName()));
+  static List<Secret> secrets(Invocation in, List<String> names) {
+    ListSecretsRequest.Builder request = ListSecretsRequest.newBuilder();
+    request.getFiltersBuilder().addAllNames(names);
+    return names.isEmpty() ? List.of() : in.control().listSecrets(request.build()).getSecretsList();
+  }
+
+  static List<Config> configs(Invocation in, List<String> names) {
+    ListConfigsRequest.Builder request = ListConfigsRequest.newBuilder();
+    request.getFiltersBuilder().addAllNames(names);
+    return names.isEmpty() ? List.of() : in.control().listConfigs(request.build()).getConfigsList();
   }
 
   private static List<Node> visibleNodes(Invocation in) {
@@ -79,32 +83,71 @@ final class StoredStack {
     }
   }
 
-  /** Empty for users who cannot see nodes. */
-  List<Node> nodes() {
-    return nodes.get();
-  }
-
-  List<Node> managers() {
-    return nodes().stream().filter(node -> node.getRole() == NodeRole.MANAGER).toList();
-  }
-
-  static List<String> names(Map<String, FileObject> objects) {
-    return objects.values().stream().map(FileObject::name).toList();
+  private static Optional<Set<Path>> queryAllowedPaths(Invocation in) {
+    try {
+      GetRightsResponse rights = in.access().getRights(GetRightsRequest.getDefaultInstance());
+      return rights.getAdmin() || rights.getTeamsCount() == 0 ? Optional.empty() : Optional.of(rights.getTeamsList().stream()
+          .flatMap(team -> team.getAllow().getMountsList().stream()).map(Path::of).collect(Collectors.toSet()));
+    } catch (StatusRuntimeException refused) {
+      if (refused.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
+        throw refused;
+      }
+      // These managers know no teams.
+      return Optional.empty();
+    }
   }
 
   static String name(Service service) {
     return service.getSpec().getAnnotations().getName();
   }
 
-  /** Whether the config is stored with this data. Managers do not show the data of secrets. */
-  boolean has(ConfigSpec wanted) {
-    Config stored = configs.get(wanted.getAnnotations().getName());
-    return stored != null && stored.getSpec().getData().equals(wanted.getData())
-        && stored.getSpec().getTemplating().equals(wanted.getTemplating());
+  /** Those of the stack. */
+  Collection<Service> services() {
+    return services.values();
   }
 
-  ServiceSpec withIds(ServiceSpec named) {
-    return DeploySpecs.withIds(named, networks, Maps.transformValues(secrets, Secret::getId),
-        Maps.transformValues(configs, Config::getId));
+  Optional<Service> service(String name) {
+    return Optional.ofNullable(services.get(name));
+  }
+
+  /** Those of all stacks. */
+  List<Network> networks() {
+    return networks;
+  }
+
+  boolean hasNetwork(String name) {
+    return networks.stream().anyMatch(network -> network.getSpec().getAnnotations().getName().equals(name));
+  }
+
+  /** The names of the project's external secrets that exist. */
+  List<String> externalSecrets() {
+    return externalSecrets;
+  }
+
+  List<String> externalConfigs() {
+    return externalConfigs;
+  }
+
+  /** The paths that a member of a team may mount; empty for users who may mount all. */
+  Optional<Set<Path>> allowedPaths() {
+    return allowedPaths;
+  }
+
+  /** Empty for users who cannot see nodes. */
+  List<Node> nodes() {
+    return nodes;
+  }
+
+  List<Node> managers() {
+    return nodes.stream().filter(node -> node.getRole() == NodeRole.MANAGER).toList();
+  }
+
+  /** Why the cluster does not support packed directories. Users who cannot see nodes get the managers' error instead. */
+  Optional<String> whyNoDirectories() {
+    Optional<String> olderManager = new Need(Release.FOURTH, "that").rejection(managers());
+    if (olderManager.isEmpty() && !nodes.isEmpty() && nodes.stream().noneMatch(NodeRules::unpacksDirectories)) {
+      return Optional.of("no node has both swarmd and a Docker Engine");
+    }
+    return olderManager;
   }
 }

@@ -9,7 +9,7 @@ import io.swarmd.model.text.VisibleText;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
-import io.swarmd.swarmctl.command.LeaderChange;
+import io.swarmd.swarmctl.command.Retry;
 import io.swarmd.swarmctl.volume.DrainedVolumes;
 import java.time.Duration;
 import java.util.HashMap;
@@ -71,8 +71,8 @@ public final class DrainedSlots {
   private boolean poll() {
     left.clear();
     boolean underWay = false;
-    for (Service service : LeaderChange.retry(in, this::services)) {
-      for (ShownHome shown : LeaderChange.retry(in, () -> homes(service))) {
+    for (Service service : Retry.call(in, this::services)) {
+      for (ShownHome shown : Retry.call(in, () -> homes(service))) {
         String name = StickySlots.name(service, shown);
         if (lastPrinted.containsKey(name)) {
           underWay |= poll(name, shown, Sticky.of(service.getSpec()));

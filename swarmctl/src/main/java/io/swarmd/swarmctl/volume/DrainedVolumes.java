@@ -18,12 +18,13 @@ import io.swarmd.model.text.VisibleText;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
-import io.swarmd.swarmctl.command.LeaderChange;
+import io.swarmd.swarmctl.command.Retry;
 import io.swarmd.swarmctl.command.UsageException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -98,16 +99,18 @@ public final class DrainedVolumes {
     notes.removeAll(shown.getChangesList());
   }
 
-  /** Call this once all nodes are drained, so that no data moves to one that is next. */
-  public void begin() {
+  /** The part of the drain's request for this node's data; empty if none moves. */
+  public Optional<MoveHomesRequest> move() {
+    return lastPrinted.isEmpty() ? Optional.empty() : Optional.of(request.setDryRun(false).build());
+  }
+
+  /** @param targets the name of the node that each volume goes to, also for other drained nodes */
+  public void printStart(Map<String, String> targets) {
     in.warn(warnings);
     notes.forEach(in.out()::println);
     staying.forEach(what -> in.out().println(VisibleText.message(what + " stays on " + NodeName.of(node))));
-    if (!lastPrinted.isEmpty()) {
-      lastPrinted.clear();
-      new TreeMap<>(in.volumeHomes().moveHomes(request.setDryRun(false).build()).getNodesMap())
-          .forEach((volume, target) -> report(volume, "goes to " + target));
-    }
+    lastPrinted.keySet().retainAll(targets.keySet());
+    List.copyOf(lastPrinted.keySet()).forEach(volume -> report(volume, "goes to " + targets.get(volume)));
   }
 
   /** Returns when the volumes have moved, and fails if some cannot. */
@@ -123,7 +126,7 @@ public final class DrainedVolumes {
     for (int stuck = 0; !lastPrinted.isEmpty();) {
       in.sleep(POLL_INTERVAL);
       List<LocalVolume> left = new ArrayList<>();
-      List<LocalVolume> stored = LeaderChange.retry(in, () -> LocalVolumes.stored(in));
+      List<LocalVolume> stored = Retry.call(in, () -> LocalVolumes.stored(in));
       stored.stream().filter(volume -> lastPrinted.containsKey(volume.getName())).forEach(volume -> {
         if (!volume.getNodeId().equals(node.getId())) {
           report(volume.getName(), volume.getNodeId().isEmpty() ? "was forgotten" : "is on " + volume.getNodeName() + " now");
@@ -150,7 +153,7 @@ public final class DrainedVolumes {
   /** Fails if the node was activated or paused while a command waits for its data to move. */
   public static void requireDrained(Invocation in, String nodeId) {
     GetNodeRequest request = GetNodeRequest.newBuilder().setNodeId(nodeId).build();
-    if (!NodeFitness.drained(LeaderChange.retry(in, () -> in.control().getNode(request)).getNode())) {
+    if (!NodeFitness.drained(Retry.call(in, () -> in.control().getNode(request)).getNode())) {
       throw new CommandException("the node is no longer drained");
     }
   }

@@ -18,6 +18,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.CreateHomesRequest;
+import io.swarmd.api.v1.DrainNodesRequest;
 import io.swarmd.api.v1.HomeGroup;
 import io.swarmd.api.v1.ListLocalVolumesRequest;
 import io.swarmd.api.v1.ListLocalVolumesResponse;
@@ -221,6 +222,29 @@ class LocalVolumesTest {
     assertThat(home("data").orElseThrow().isForgotten()).isTrue();
   }
 
+  private Map<String, String> drain(String withData, String... others) {
+    return homes(stub -> stub.drainNodes(DrainNodesRequest.newBuilder().addNodeIds(withData).addAllNodeIds(List.of(others))
+        .addMoves(MoveHomesRequest.newBuilder().setNodeId(withData)).build())).getNodesMap();
+  }
+
+  @Test
+  void drainAndItsMovesAreOneTransaction() {
+    control.create(spec("app", "data"));
+    create(HomeGroup.newBuilder().addNames("data").setNodeId("a"));
+    long version = control.store.store().view().version();
+
+    assertThatThrownBy(() -> drain("a", "b", "c")).hasMessageContaining("volume data cannot move: no other node");
+    assertThatThrownBy(() -> drain("a", "unknown")).hasMessageStartingWith("NOT_FOUND");
+    assertThat(control.store.store().view().version()).isEqualTo(version);
+
+    assertThat(drain("a", "b")).as("b is drained too").isEqualTo(Map.of("data", "c"));
+    assertThat(control.store.store().view().version()).isEqualTo(version + 1);
+    assertThat(home("data").orElseThrow().movesTo()).isEqualTo("c");
+    assertThat(List.of("a", "b", "c")).map(id -> control.store.get(Table.NODE, id).getSpec().getAvailability())
+        .containsExactly(Availability.DRAIN, Availability.DRAIN, Availability.ACTIVE);
+    assertThat(drain("a", "b")).as("repeated").isEqualTo(Map.of("data", "c"));
+  }
+
   @Test
   void volumesMountedTogetherMoveToOneNodeOrNotAtAll() {
     control.create(spec("app", "one", "two"));
@@ -312,6 +336,7 @@ class LocalVolumesTest {
         && volume.getNodeName().equals("a") && volume.getCopies(0).getOptionsCount() == 0 && volume.getUsersCount() == 1);
     assertThat(list("pay_db", "other").getVolumesList()).isEmpty();
     assertThatThrownBy(() -> move("a", true)).hasMessageStartingWith("PERMISSION_DENIED");
+    assertThatThrownBy(() -> drain("a")).hasMessageStartingWith("PERMISSION_DENIED");
     as("bob");
     assertThat(control.call(stub -> stub.listResources(ListResourcesRequest.getDefaultInstance())).getResourcesList()).isEmpty();
     assertThatThrownBy(() -> set("shop_db", "b")).hasMessageStartingWith("PERMISSION_DENIED");
@@ -322,6 +347,7 @@ class LocalVolumesTest {
     as("dave");
     assertThat(list().getVolumesList()).hasSize(3).noneMatch(LocalVolume::getOwned);
     assertThat(move("a", false)).containsEntry("shop_db", "b");
+    assertThat(drain("a", "c")).containsEntry("shop_db", "b");
     assertThatThrownBy(() -> set("shop_db", "b")).hasMessageStartingWith("PERMISSION_DENIED");
   }
 }

@@ -48,7 +48,9 @@ import io.swarmd.store.stack.DeployActivity;
 import io.swarmd.store.stack.TaskProbes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -413,7 +415,7 @@ class StackDeploysTest {
     SimulatedManager leader = shop.swarm.cluster.leader().orElseThrow();
     Store store = leader.store().orElseThrow();
     StacksFeature stacks = new StacksFeature(store, new DeployActivity(), ImageLookup.NONE, TaskProbes.NONE,
-        _ -> Optional.empty(), (_, _) -> List.of(), (_, _, _) -> { });
+        _ -> Optional.empty(), (_, _) -> CompletableFuture.completedFuture(Map.of()), (_, _) -> List.of(), (_, _, _) -> { });
     return new StatusBoard(List.of(stacks)).source(shop.swarm.environment, store, leader.members()).current().stream()
         .filter(StatusRules::isProblem).map(status -> status.getKind() + " " + status.getState()).toList();
   }

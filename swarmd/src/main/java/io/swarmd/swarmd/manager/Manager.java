@@ -240,7 +240,7 @@ public final class Manager implements AutoCloseable {
         settings.directory().certificates().certificatePath(), new ImageLoader(settings.engine()));
     ServerInterceptor proxy = new LeaderProxy(Port.CONTROL_SOCKET, loops, store, raft.group(), links);
     return Stream.of(parts.services(), connections.services(), auditServices, volumeServices,
-            ServerReflection.services(), List.of(new DeployPreparationService(store, connections.leader)),
+            ServerReflection.services(), List.of(new DeployPreparationService(store)),
             List.of(localHealth, node, new ReplicaService(store::replicated, store::leading)))
         .flatMap(List::stream)
         .<BindableService>map(service -> intercepted(proxy, service)).toList();

@@ -185,7 +185,7 @@ final class ManagerParts implements AutoCloseable {
     this.images = images;
     this.waiting = new WaitingService(store, workers, RouteHealth::advice);
     StacksFeature stacks =
-        new StacksFeature(store, deploys, images, probes, usage.requests(), waiting::advice, this::recordAuthor);
+        new StacksFeature(store, deploys, images, probes, usage.requests(), volumeNodes, waiting::advice, this::recordAuthor);
     StatusBoard board = new StatusBoard(List.of(routes, backups, homes, stacks, new SessionsFeature(dispatcher)), soleImages);
     this.statuses = board.source(environment, store, group);
     this.membership = new Membership(environment, store, group, new ChannelHealthProbe(

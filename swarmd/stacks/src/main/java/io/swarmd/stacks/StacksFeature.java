@@ -5,11 +5,16 @@ import io.swarmd.api.Service;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.controlapi.call.Author;
 import io.swarmd.controlapi.call.ManagerContext;
+import io.swarmd.controlapi.home.VolumeInventory;
+import io.swarmd.controlapi.home.VolumeNodes;
 import io.swarmd.leader.LeaderLoop;
 import io.swarmd.leader.ManagerFeature;
 import io.swarmd.loop.Environment;
+import io.swarmd.loop.EventLoop;
 import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.stacks.apply.DeployLoop;
+import io.swarmd.stacks.deploy.Deployment;
+import io.swarmd.stacks.deploy.UploadedData;
 import io.swarmd.stacks.plan.Planner;
 import io.swarmd.stacks.revision.StackView;
 import io.swarmd.stacks.verify.BaselineRecorder;
@@ -34,7 +39,7 @@ import java.util.stream.Stream;
  * @param authors learns for whom a deploy writes
  */
 public record StacksFeature(Store store, DeployActivity activity, ImageLookup images, TaskProbes probes, RequestCounts counts,
-    BiFunction<Service, StoreView, List<String>> advice, Author.Listener authors) implements ManagerFeature {
+    VolumeNodes volumes, BiFunction<Service, StoreView, List<String>> advice, Author.Listener authors) implements ManagerFeature {
 
   @Override
   public List<LeaderLoop> loops(Environment environment, ManagerGroup managers) {
@@ -50,8 +55,12 @@ public record StacksFeature(Store store, DeployActivity activity, ImageLookup im
   }
 
   public StacksService service(ManagerContext manager) {
-    Baselines baselines = new Baselines(probes, counts, manager.environment().newLoop("stack-plans"));
-    return new StacksService(manager, activity, new Planner.Parts(manager.environment(), images, baselines, advice));
+    Environment environment = manager.environment();
+    EventLoop loop = environment.newLoop("stack-plans");
+    VolumeInventory withoutBackups = new VolumeInventory(environment, store, manager.managers(), volumes, (_, _) -> "");
+    return new StacksService(manager, activity,
+        new Planner.Parts(environment, images, new Baselines(probes, counts, loop), advice),
+        new Deployment.Parts(manager, images, withoutBackups, new UploadedData(environment, loop)));
   }
 
   @Override

@@ -6,6 +6,8 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.ApplyStackRequest;
 import io.swarmd.api.v1.ApplyStackResponse;
 import io.swarmd.api.v1.DeployOptions;
+import io.swarmd.api.v1.DeployStackRequest;
+import io.swarmd.api.v1.DeployStackResponse;
 import io.swarmd.api.v1.DiffStackRequest;
 import io.swarmd.api.v1.DiffStackResponse;
 import io.swarmd.api.v1.ExtendDeployRequest;
@@ -15,6 +17,8 @@ import io.swarmd.api.v1.RollBackStackRequest;
 import io.swarmd.api.v1.StackHistory;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.api.v1.StacksGrpc;
+import io.swarmd.api.v1.UploadDataRequest;
+import io.swarmd.api.v1.UploadDataResponse;
 import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.ManagerContext;
@@ -23,6 +27,7 @@ import io.swarmd.model.access.Rights;
 import io.swarmd.model.feature.Need;
 import io.swarmd.model.visibility.VisibleFields;
 import io.swarmd.proto.CallingUser;
+import io.swarmd.stacks.deploy.Deployment;
 import io.swarmd.stacks.plan.Planner;
 import io.swarmd.stacks.plan.Target;
 import io.swarmd.stacks.revision.StackView;
@@ -45,14 +50,42 @@ public final class StacksService extends StacksGrpc.StacksImplBase {
   private final ManagerContext manager;
   private final DeployActivity activity;
   private final Planner.Parts parts;
+  private final Deployment.Parts deploys;
   private final Calls calls;
   private final StoredPolicy policy = new StoredPolicy();
 
-  StacksService(ManagerContext manager, DeployActivity activity, Planner.Parts parts) {
+  StacksService(ManagerContext manager, DeployActivity activity, Planner.Parts parts, Deployment.Parts deploys) {
     this.manager = manager;
     this.activity = activity;
     this.parts = parts;
+    this.deploys = deploys;
     this.calls = manager.newCalls();
+  }
+
+  @Override
+  public void deployStack(DeployStackRequest request, StreamObserver<DeployStackResponse> observer) {
+    Optional<User> user = CallingUser.current();
+    calls.writeThen(observer, () -> {
+      DeployOptions options = request.getApply().getOptions();
+      if (!options.getDryRun() && request.getUnbuiltCount() > 0) {
+        throw Refusal.invalidArgument("unbuilt: only a dry run may have such services");
+      }
+      // A dry run plans the real revision too, and only omits the commit.
+      Planner planner = new Planner(parts, options.toBuilder().clearDryRun().clearOnlyIfUnchanged().build());
+      Deployment deployment = new Deployment(deploys, request, user, planner, calls.committer());
+      return _ -> {
+        owned(request.getApply().getStack(), user);
+        return CompletableFuture.supplyAsync(deployment::run, manager.workers()).thenApply(response -> _ -> response);
+      };
+    }, calls::ifStillLeading);
+  }
+
+  @Override
+  public void uploadData(UploadDataRequest request, StreamObserver<UploadDataResponse> observer) {
+    Calls.answer(observer, () -> {
+      deploys.uploads().add(owned(request.getStack(), CallingUser.current()).name(), request.getDataList());
+      return CompletableFuture.completedFuture(UploadDataResponse.getDefaultInstance());
+    });
   }
 
   @Override

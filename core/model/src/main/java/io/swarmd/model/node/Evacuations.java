@@ -58,6 +58,12 @@ public final class Evacuations {
         .setNodeStartedAt(node.getDescription().getStartedAt()));
   }
 
+  /** With a timeout of zero, the evacuation is done at once. */
+  public static Node startOrSkip(Node node, Evacuation.Cause cause, Duration timeout, Instant now) {
+    Node started = start(node, cause, timeout, now);
+    return timeout.isZero() ? enter(started, Evacuation.Phase.DONE, now) : started;
+  }
+
   public static Node enter(Node node, Evacuation.Phase phase, Instant now) {
     return with(node, node.getStatus().getEvacuation().toBuilder().setPhase(phase).setSince(WireTime.timestamp(now)));
   }

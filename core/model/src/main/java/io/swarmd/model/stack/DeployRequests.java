@@ -1,80 +1,75 @@
 package io.swarmd.model.stack;
 
-import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.MessageLite;
-import io.swarmd.api.ListConfigsRequest;
-import io.swarmd.api.ListSecretsRequest;
-import io.swarmd.api.ListServicesRequest;
-import io.swarmd.api.Mount;
+import com.google.protobuf.ByteString;
+import io.swarmd.api.Annotations;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.DeployStackRequest;
+import io.swarmd.api.v1.PlanMountsResponse;
+import io.swarmd.api.v1.RevisionService;
+import io.swarmd.api.v1.TestDeploymentRequest;
 import io.swarmd.model.digest.Sha256;
-import io.swarmd.model.files.UploadedFileName;
+import io.swarmd.model.mount.ServiceMounts;
+import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.service.Stack;
-import io.swarmd.model.sticky.VolumeNames;
-import java.io.IOException;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
-/** Builds the requests of a deploy, for the client and for the manager that prepares their responses. Pure. */
+/** Reads the request of a deploy, for managers and for the client that stands in for older ones. Pure. */
 public final class DeployRequests {
+
+  /** How much new data of secrets and configs the leader holds for deploys that are not stored yet. */
+  public static final long MAX_UPLOAD_BYTES = 64 << 20;
 
   private DeployRequests() {}
 
-  /** Identifies a call. If two releases serialize a request differently, the client only makes that call itself. */
-  public static String key(String method, MessageLite request) {
-    byte[] bytes = new byte[request.getSerializedSize()];
-    CodedOutputStream output = CodedOutputStream.newInstance(bytes);
-    output.useDeterministicSerialization();
-    try {
-      request.writeTo(output);
-    } catch (IOException impossible) {
-      throw new IllegalStateException(impossible);
+  public static String digest(ByteString data) {
+    return Sha256.hex(data.toByteArray());
+  }
+
+  public static List<ServiceSpec> specs(DeployStackRequest request) {
+    return request.getApply().getServicesList().stream().map(RevisionService::getSpec).toList();
+  }
+
+  /** The names of the stored services that are not in the files. A service whose profile is off is still in them. */
+  public static List<String> orphans(DeployStackRequest request, Collection<Service> stored) {
+    Set<String> inFiles = new HashSet<>(request.getApply().getNotPrunedList());
+    specs(request).forEach(spec -> inFiles.add(spec.getAnnotations().getName()));
+    return stored.stream().map(Service::getSpec).filter(spec -> !OneOff.is(spec)).map(spec -> spec.getAnnotations().getName())
+        .filter(name -> !inFiles.contains(name)).sorted().toList();
+  }
+
+  /** The names of the services that the deploy removes. */
+  public static List<String> pruned(DeployStackRequest request, Collection<Service> stored) {
+    return request.getApply().getPrune() ? orphans(request, stored) : List.of();
+  }
+
+  /** All objects but the services and the used seeds. */
+  public static TestDeploymentRequest.Builder objects(DeployStackRequest request) {
+    Predicate<Annotations> isWritten = object -> !request.getUsedSeedsList().contains(object.getName());
+    return TestDeploymentRequest.newBuilder().addAllNetworks(request.getNetworksList()).addAllVolumes(request.getVolumesList())
+        .addAllSecrets(request.getSecretsList().stream().filter(spec -> isWritten.test(spec.getAnnotations())).toList())
+        .addAllConfigs(request.getConfigsList().stream().filter(spec -> isWritten.test(spec.getAnnotations())).toList());
+  }
+
+  /** Gives an image that is not built yet a name, so that the service can be checked. */
+  public static ServiceSpec withPlaceholder(ServiceSpec spec) {
+    if (!spec.getTask().getContainer().getImage().isEmpty()) {
+      return spec;
     }
-    return method + " " + Sha256.hex(bytes);
+    // Equal placeholders would look like copies of one service.
+    Annotations service = spec.getAnnotations();
+    String image = Stack.of(service) + "-built" + Integer.toHexString(service.getName().hashCode());
+    return DeploySpecs.withImage(spec, image, List.of());
   }
 
-  public static ListServicesRequest services(String stack) {
-    return ListServicesRequest.newBuilder().setFilters(ListServicesRequest.Filters.newBuilder().putLabels(Stack.LABEL, stack))
-        .build();
-  }
-
-  public static ListSecretsRequest secrets(String stack, List<String> declared) {
-    return ListSecretsRequest.newBuilder().setFilters(
-        ListSecretsRequest.Filters.newBuilder().addAllNames(declared).addNamePrefixes(UploadedFileName.prefix(stack))).build();
-  }
-
-  public static ListConfigsRequest configs(String stack, List<String> declared) {
-    return ListConfigsRequest.newBuilder().setFilters(
-        ListConfigsRequest.Filters.newBuilder().addAllNames(declared).addNamePrefixes(UploadedFileName.prefix(stack))).build();
-  }
-
-  /** The volumes and project directories that may need a home. Managers add the other directories. */
-  public static List<String> volumeNames(Collection<ServiceSpec> wanted, Collection<Service> stored,
-      Predicate<Mount> isInProject) {
-    Predicate<Mount> holdsData = mount -> mount.getType() == Mount.Type.VOLUME
-        || (isInProject.test(mount) && !isExistingReadOnlyBind(mount, wanted, stored));
-    return wanted.stream()
-        .flatMap(spec -> mounts(spec).filter(holdsData).flatMap(mount -> VolumeNames.mounted(mount, spec).stream()))
-        .filter(VolumeNames::isValid).distinct().toList();
-  }
-
-  /** Whether a deploy needs a plan for homes. */
-  public static boolean needsHomePlan(Collection<ServiceSpec> wanted, List<String> volumeNames) {
-    return !volumeNames.isEmpty()
-        || wanted.stream().flatMap(DeployRequests::mounts).anyMatch(mount -> mount.getType() == Mount.Type.BIND);
-  }
-
-  /** Running services read it from their nodes, and none writes to it. The fix is to upload it, not to pin it. */
-  private static boolean isExistingReadOnlyBind(Mount directory, Collection<ServiceSpec> wanted, Collection<Service> stored) {
-    Predicate<Mount> same = mount -> mount.getSource().equals(directory.getSource());
-    return wanted.stream().flatMap(DeployRequests::mounts).filter(same).allMatch(Mount::getReadonly)
-        && stored.stream().flatMap(service -> mounts(service.getSpec())).anyMatch(same);
-  }
-
-  private static Stream<Mount> mounts(ServiceSpec spec) {
-    return spec.getTask().getContainer().getMountsList().stream();
+  /** The specs with the mounts that were planned for them. */
+  public static List<ServiceSpec> withMounts(List<ServiceSpec> specs, PlanMountsResponse plan) {
+    return IntStream.range(0, specs.size())
+        .mapToObj(at -> new ServiceMounts(specs.get(at)).with(plan.getServices(at).getMountsList())).toList();
   }
 }

@@ -5,7 +5,7 @@ import io.swarmd.api.Platform;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.service.ServiceOption;
 import java.util.List;
-import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /** Completes the spec of a Compose file for a deploy. Pure. */
 public final class DeploySpecs {
@@ -36,25 +36,22 @@ public final class DeploySpecs {
     return spec.build();
   }
 
-  /** Lets a service refer to other objects by id. The maps have ids by name; objects that they lack get their name for an id. */
-  public static ServiceSpec withIds(ServiceSpec named, Map<String, String> networks, Map<String, String> secrets,
-      Map<String, String> configs) {
+  /** Lets a service refer to other objects by id. Each function returns the id for a name. */
+  public static ServiceSpec withIds(ServiceSpec named, UnaryOperator<String> networks, UnaryOperator<String> secrets,
+      UnaryOperator<String> configs) {
     ServiceSpec.Builder spec = named.toBuilder();
-    spec.getTaskBuilder().getNetworksBuilderList()
-        .forEach(network -> network.setTarget(networks.getOrDefault(network.getTarget(), network.getTarget())));
+    spec.getTaskBuilder().getNetworksBuilderList().forEach(network -> network.setTarget(networks.apply(network.getTarget())));
     ContainerSpec.Builder container = spec.getTaskBuilder().getContainerBuilder();
-    container.getSecretsBuilderList()
-        .forEach(secret -> secret.setSecretId(secrets.getOrDefault(secret.getSecretName(), secret.getSecretName())));
-    container.getConfigsBuilderList()
-        .forEach(config -> config.setConfigId(configs.getOrDefault(config.getConfigName(), config.getConfigName())));
+    container.getSecretsBuilderList().forEach(secret -> secret.setSecretId(secrets.apply(secret.getSecretName())));
+    container.getConfigsBuilderList().forEach(config -> config.setConfigId(configs.apply(config.getConfigName())));
     return spec.build();
   }
 
-  /** Keeps what no file sets: registry credentials, and the force-update counter. */
+  /** Keeps what no file sets: the force-update counter, and the registry credentials unless new ones are sent. */
   public static ServiceSpec kept(ServiceSpec wanted, ServiceSpec stored) {
     ServiceSpec.Builder spec = wanted.toBuilder();
     spec.getTaskBuilder().setForceUpdate(stored.getTask().getForceUpdate());
-    if (stored.getTask().getContainer().hasPullOptions()) {
+    if (stored.getTask().getContainer().hasPullOptions() && !wanted.getTask().getContainer().hasPullOptions()) {
       spec.getTaskBuilder().getContainerBuilder().setPullOptions(stored.getTask().getContainer().getPullOptions());
     }
     return spec.build();

@@ -144,6 +144,14 @@ public final class UpgradeGate {
         .orElse(NOTHING);
   }
 
+  /** Checks and records a need that lies within an object's data, where {@link #check} cannot see it. */
+  public static void use(Transaction transaction, Need need) {
+    require(transaction, need);
+    if (used(transaction).release().isBefore(need.release())) {
+      record(transaction, need);
+    }
+  }
+
   /** Records that managers need this release from now on. */
   public static void record(Transaction transaction, Need need) {
     Records.delete(transaction, Table.EXTENSION, RECORD);

@@ -15,6 +15,8 @@ import io.swarmd.compose.yaml.Value.Items;
 import io.swarmd.compose.yaml.YamlWriter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -127,8 +129,10 @@ public record Project(
     if (file.isPresent()) {
       try {
         return access.read(file.get());
-      } catch (IOException failure) {
+      } catch (NoSuchFileException | AccessDeniedException missing) {
         throw new ComposeException(problem("cannot be read: there is no readable file " + file.get(), kind, key, "file"));
+      } catch (IOException failure) {
+        throw new ComposeException(problem("cannot be read from " + file.get() + ": " + failure.getMessage(), kind, key, "file"));
       }
     }
     return object.content().orElseThrow(() -> new ComposeException(object.environment()

@@ -28,6 +28,7 @@ import io.swarmd.swarmctl.command.FailureReason;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.InterruptNotice;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.Retry;
 import io.swarmd.swarmctl.lookup.Names;
 import io.swarmd.swarmctl.lookup.Resources;
 import io.swarmd.swarmctl.task.StateWord;
@@ -64,8 +65,6 @@ public final class Progress {
   public static final Flag QUIET = Flag.toggle("--quiet", "-q", "suppress progress output");
 
   static final Duration LOOK_AGAIN = Duration.ofMillis(250);
-  /** How long managers may fail to answer, for example during an election. */
-  static final Duration RECONNECT_TIMEOUT = Duration.ofMinutes(1);
   /** Codes after which trying again is pointless. */
   static final Set<Status.Code> FINAL = Set.of(Status.Code.NOT_FOUND, Status.Code.INVALID_ARGUMENT,
       Status.Code.PERMISSION_DENIED, Status.Code.UNAUTHENTICATED, Status.Code.UNIMPLEMENTED);
@@ -212,7 +211,7 @@ public final class Progress {
       if (FINAL.contains(unanswered.getStatus().getCode())) {
         throw unanswered;
       }
-      if (in.nanos() - answered > RECONNECT_TIMEOUT.toNanos()) {
+      if (in.nanos() - answered > Retry.TIMEOUT.toNanos()) {
         printWarning("the change of service " + name + " is stored, but its result is unknown" + seeTasks());
         throw unanswered;
       }

@@ -10,18 +10,17 @@ import io.swarmd.api.v1.GetStackHistoryRequest;
 import io.swarmd.api.v1.StackHistory;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.api.v1.StackRevision.State;
-import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.stack.RevisionText;
 import io.swarmd.model.stack.StackRecord;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.Durations;
 import io.swarmd.model.time.WireTime;
-import io.swarmd.proto.ReasonTrailer;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Deadline;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.InterruptNotice;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.Retry;
 import io.swarmd.swarmctl.logs.LogTail;
 import java.time.Duration;
 import java.time.Instant;
@@ -65,38 +64,28 @@ public final class RevisionProgress {
     return options.build();
   }
 
-  /** Repeats a call that is safe to repeat while managers elect a leader, or the connection is down. */
+  /** Like {@link Retry#call}, and says where to find the result if managers do not return. */
   public static <R> R retry(Invocation in, String stack, Supplier<R> call) {
-    for (long began = in.nanos();; in.sleep(Progress.LOOK_AGAIN)) {
-      try {
-        return call.get();
-      } catch (StatusRuntimeException failed) {
-        if (Progress.FINAL.contains(failed.getStatus().getCode()) || isRejection(failed)) {
-          throw failed;
-        }
-        if (in.nanos() - began > Progress.RECONNECT_TIMEOUT.toNanos()) {
-          in.err().println("the result of the deploy is unknown; see 'stack history " + stack + "'");
-          throw failed;
-        }
+    try {
+      return Retry.call(in, call);
+    } catch (StatusRuntimeException failed) {
+      if (Retry.isTemporary(failed)) {
+        in.err().println("the result of the deploy is unknown; see 'stack history " + stack + "'");
       }
+      throw failed;
     }
-  }
-
-  private static boolean isRejection(StatusRuntimeException failed) {
-    return switch (failed.getStatus().getCode()) {
-      case FAILED_PRECONDITION, ALREADY_EXISTS, RESOURCE_EXHAUSTED -> true;
-      default -> ReasonCode.TOO_LARGE.matches(ReasonTrailer.read(failed), failed.getMessage());
-    };
   }
 
   /**
    * Without a flag for waiting, it returns once managers have written what need not wait.
    *
-   * @param unchanged the stack's services, for a deploy that changes nothing
+   * @param unchanged the stack's services, for a deploy without a revision
    */
   public void follow(Supplier<List<Service>> unchanged) {
     if (number == 0) {
-      StackProgress.follow(in, stack, new StackProgress.Deployed(unchanged.get(), WireTime.instant(submitted.getAt())));
+      if (Progress.isWanted(in)) {
+        StackProgress.follow(in, stack, new StackProgress.Deployed(unchanged.get(), WireTime.instant(submitted.getAt())));
+      }
       return;
     }
     try (InterruptNotice _ = new InterruptNotice(in,

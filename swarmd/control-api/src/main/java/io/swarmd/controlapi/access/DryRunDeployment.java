@@ -3,6 +3,7 @@ package io.swarmd.controlapi.access;
 import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.swarmd.api.Config;
 import io.swarmd.api.ConfigReference;
 import io.swarmd.api.ConfigSpec;
 import io.swarmd.api.ContainerSpec;
@@ -13,6 +14,7 @@ import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.CreateVolumeRequest;
 import io.swarmd.api.NetworkAttachmentConfig;
 import io.swarmd.api.RemoveServiceRequest;
+import io.swarmd.api.Secret;
 import io.swarmd.api.SecretReference;
 import io.swarmd.api.SecretSpec;
 import io.swarmd.api.Service;
@@ -31,6 +33,7 @@ import io.swarmd.controlapi.call.Failure;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.dependency.Configs;
 import io.swarmd.controlapi.dependency.Secrets;
+import io.swarmd.controlapi.named.NamedObjects;
 import io.swarmd.controlapi.network.Networks;
 import io.swarmd.controlapi.route.RouteUse;
 import io.swarmd.controlapi.service.ServiceCreation;
@@ -44,15 +47,17 @@ import io.swarmd.model.service.Stack;
 import io.swarmd.store.StoreException;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Runs the calls of a deploy in a {@link DryRun}, and records each result (docs/reference/teams/policy.md, 1.7). For one request.
  */
-final class DryRunDeployment {
+public final class DryRunDeployment {
 
   private final Environment environment;
   private final DryRun run;
@@ -70,6 +75,11 @@ final class DryRunDeployment {
           Refusal.denied(user, "deploy: that is for " + RequiredRole.MEMBER.audience()).getStatus().getDescription()).build();
     }
     return new DryRunDeployment(environment, new DryRun(environment, snapshot, user, rights)).deploy(request);
+  }
+
+  /** Writes the objects to the run, and returns the result for each. A rejected one does not stop the others. */
+  public static List<TestedObject> write(Environment environment, DryRun run, TestDeploymentRequest objects) {
+    return new DryRunDeployment(environment, run).deploy(objects).getObjectsList();
   }
 
   private TestDeploymentResponse deploy(TestDeploymentRequest request) {
@@ -115,12 +125,9 @@ final class DryRunDeployment {
     Secrets secrets = new Secrets(environment);
     String name = spec.getAnnotations().getName();
     named(Table.SECRET, name).ifPresentOrElse(
-        stored -> attempt(Table.SECRET, name, Action.UPDATE, () -> {
-          run.write(secrets.update(UpdateSecretRequest.newBuilder().setSecretId(stored.getId())
-              .setSecretVersion(stored.getMeta().getVersion()).setSpec(spec).build()));
-          response.getObjectsBuilderList().getLast()
-              .setSameData(named(Table.SECRET, name).filter(now -> now.getId().equals(stored.getId())).isPresent());
-        }),
+        stored -> attempt(Table.SECRET, name, Action.UPDATE, () -> updateIfChanged(Table.SECRET, stored, Secret::getSpec,
+            secrets.update(UpdateSecretRequest.newBuilder().setSecretId(stored.getId())
+                .setSecretVersion(stored.getMeta().getVersion()).setSpec(spec).build()))),
         () -> attempt(Table.SECRET, name, Action.CREATE,
             () -> run.write(secrets.create(CreateSecretRequest.newBuilder().setSpec(spec).build()))));
   }
@@ -129,10 +136,24 @@ final class DryRunDeployment {
     Configs configs = new Configs(environment);
     String name = spec.getAnnotations().getName();
     named(Table.CONFIG, name).ifPresentOrElse(
-        stored -> attempt(Table.CONFIG, name, Action.UPDATE, () -> run.write(configs.update(UpdateConfigRequest.newBuilder()
-            .setConfigId(stored.getId()).setConfigVersion(stored.getMeta().getVersion()).setSpec(spec).build()))),
+        stored -> attempt(Table.CONFIG, name, Action.UPDATE, () -> updateIfChanged(Table.CONFIG, stored, Config::getSpec,
+            configs.update(UpdateConfigRequest.newBuilder().setConfigId(stored.getId())
+                .setConfigVersion(stored.getMeta().getVersion()).setSpec(spec).build()))),
         () -> attempt(Table.CONFIG, name, Action.CREATE,
             () -> run.write(configs.create(CreateConfigRequest.newBuilder().setSpec(spec).build()))));
+  }
+
+  /** New data gives a secret or config a new id. */
+  private <T extends Message> void updateIfChanged(Table<T> table, T stored, Function<T, Message> spec,
+      Function<Transaction, ?> update) {
+    DryRun trial = run.fork();
+    trial.write(update);
+    T updated = trial.view().get(table, table.id(stored)).orElseThrow();
+    boolean hasSameData = !table.isFormer(updated);
+    response.getObjectsBuilderList().getLast().setSameData(hasSameData);
+    if (!hasSameData || !spec.apply(updated).equals(spec.apply(stored))) {
+      run.write(update);
+    }
   }
 
   /** A service is tested without its missing objects, so that its own errors are reported too. */
@@ -187,7 +208,7 @@ final class DryRunDeployment {
   }
 
   private <T extends Message> Optional<T> named(Table<T> table, String name) {
-    return run.view().byName(table, name).stream().filter(object -> !table.isFormer(object)).findFirst();
+    return NamedObjects.current(run.view(), table, name);
   }
 
   private void attempt(Table<?> table, String name, Action action, Runnable call) {

@@ -46,7 +46,7 @@ public enum RequiredRole {
       MEMBER swarmd.v1.LocalVolumes PlanHomes
       VIEWER swarmd.v1.LocalVolumes PlanDrain
       MEMBER swarmd.v1.VolumeHomes CreateHomes SetHome RemoveLocalVolume
-      OPERATOR swarmd.v1.VolumeHomes MoveHomes
+      OPERATOR swarmd.v1.VolumeHomes MoveHomes DrainNodes
       ANY_ROLE swarmd.v1.BackupTargets ListBackupTargets
       MEMBER swarmd.v1.BackupTargets AddBackupTarget RemoveBackupTarget
       MEMBER swarmd.v1.VolumeBackups BackUpVolume RestoreVolume GetVolumeBackup ListVolumeBackups ReadDump
@@ -65,7 +65,7 @@ public enum RequiredRole {
       ANYBODY swarmd.v1.Access GetRights
       ANY_ROLE swarmd.v1.ManagerNode Identify
       MEMBER swarmd.v1.ManagerNode UploadImage
-      MEMBER swarmd.v1.Stacks ApplyStack RollBackStack DiffStack ExtendDeploy
+      MEMBER swarmd.v1.Stacks DeployStack UploadData ApplyStack RollBackStack DiffStack ExtendDeploy
       MEMBER swarmd.v1.DeployPreparation PrepareDeploy
       ANY_ROLE swarmd.v1.Stacks GetStackHistory
       MEMBER swarmd.v1.StackMounts PlanMounts

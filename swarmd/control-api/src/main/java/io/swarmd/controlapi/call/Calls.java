@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -100,6 +101,19 @@ public final class Calls {
       Supplier<Function<StoreView, CompletableFuture<Function<Transaction, R>>>> prepare,
       Function<R, CompletableFuture<R>> finish) {
     answer(observer, () -> committed(prepare.get()).thenCompose(finish));
+  }
+
+  /**
+   * For a call that needs several transactions. Returns a function that commits one with the rights and the author of the current
+   * call, from any thread, and also after the client has disconnected.
+   */
+  public Function<Consumer<Transaction>, CompletableFuture<?>> committer() {
+    Optional<User> user = CallingUser.current();
+    Context call = Context.current();
+    return writes -> written(Author.withAuthor(call, checked(tx -> {
+      writes.accept(tx);
+      return true;
+    }, user)));
   }
 
   /** The transaction without the caller's limits, for rules that concern all teams. Their errors must not name what is hidden. */

@@ -7,7 +7,8 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.CreateHomesRequest;
 import io.swarmd.api.v1.CreateHomesResponse;
-import io.swarmd.api.v1.HomeGroup;
+import io.swarmd.api.v1.DrainNodesRequest;
+import io.swarmd.api.v1.DrainNodesResponse;
 import io.swarmd.api.v1.LocalVolumesCall;
 import io.swarmd.api.v1.MoveHomesRequest;
 import io.swarmd.api.v1.MoveHomesResponse;
@@ -20,6 +21,7 @@ import io.swarmd.api.v1.User;
 import io.swarmd.api.v1.VolumeHomesGrpc;
 import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.controlapi.node.Nodes;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.node.NodeFitness;
@@ -33,14 +35,12 @@ import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.store.Index;
-import io.swarmd.store.Records;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.access.StoredPolicy;
 import io.swarmd.store.group.ManagerGroup;
-import io.swarmd.store.home.HomeChoice;
 import io.swarmd.store.home.Homes;
 import io.swarmd.store.release.UpgradeGate;
 import java.util.List;
@@ -58,6 +58,7 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
   private final Calls calls;
   private final Store store;
   private final VolumeNodes nodes;
+  private final Drains drains;
   private final StoredPolicy policy = new StoredPolicy();
 
   /** @param workers compute and send the responses */
@@ -65,6 +66,7 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
     this.calls = new Calls(environment, store, managers, workers);
     this.store = store;
     this.nodes = nodes;
+    this.drains = new Drains(environment, nodes);
   }
 
   static void checkNames(List<String> names) {
@@ -87,59 +89,12 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
     });
   }
 
-  private static Node node(StoreView view, String id) {
-    return view.get(Table.NODE, id).orElseThrow(() -> Refusal.notFound("node", id));
-  }
-
-  private static Optional<VolumeHome> read(StoreView view, String name) {
-    return Records.get(view, Table.RESOURCE, VolumeHome.id(name)).flatMap(VolumeHome::of);
-  }
-
-  private static void put(Transaction tx, VolumeHome home) {
-    Optional<Resource> stored = tx.get(Table.RESOURCE, home.id());
-    if (stored.filter(home.resource(stored)::equals).isEmpty()) {
-      Records.put(tx, Table.RESOURCE, home.resource(stored));
-    }
-  }
-
   @Override
   public void createHomes(CreateHomesRequest request, StreamObserver<CreateHomesResponse> observer) {
     calls.writeWithSnapshot(observer, () -> {
       checkOwn(request.getGroupsList().stream().flatMap(group -> group.getNamesList().stream()).toList());
-      return _ -> {
-        // The load of a node includes the tasks that the caller does not see.
-        HomeChoice choice = new HomeChoice(store.view());
-        List<String> chosen = request.getGroupsList().stream().map(group -> choose(group, choice)).toList();
-        return tx -> {
-          CreateHomesResponse.Builder response = CreateHomesResponse.newBuilder();
-          for (int at = 0; at < chosen.size(); at++) {
-            create(tx, request.getGroups(at), chosen.get(at), response);
-          }
-          return response.build();
-        };
-      };
+      return _ -> HomeRecords.creation(request, store.view());
     });
-  }
-
-  /** Empty lets the first task decide. */
-  private static String choose(HomeGroup group, HomeChoice choice) {
-    return !group.getNodeId().isEmpty() ? group.getNodeId()
-        : choice.of(group.getUsersList(), node -> group.getPreferredNodeIdsList().contains(node.getId()))
-            .or(() -> choice.of(group.getUsersList(), _ -> group.getUsersCount() > 1)).map(Node::getId).orElse("");
-  }
-
-  /** A home that was assigned a node since the caller read it determines its group's node. */
-  private static void create(Transaction tx, HomeGroup group, String chosen, CreateHomesResponse.Builder response) {
-    List<VolumeHome> homes = group.getNamesList().stream().distinct()
-        .map(name -> read(tx, name).orElse(VolumeHome.undecided(name).withToCreate(group.getToCreateList().contains(name))))
-        .toList();
-    Optional<VolumeHome> decided = homes.stream().filter(home -> !home.isForgotten()).findFirst();
-    for (VolumeHome home : homes) {
-      VolumeHome placed = !home.isForgotten() ? home : decided.map(home::coLocatedWith)
-          .orElseGet(() -> chosen.isEmpty() ? home : home.on(node(tx, chosen)));
-      put(tx, placed);
-      response.putNodes(home.name(), placed.nodeName());
-    }
   }
 
   @Override
@@ -147,7 +102,7 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
     calls.write(observer, () -> {
       checkOwn(List.of(request.getName()));
       return tx -> {
-        set(tx, request.getName(), Optional.of(request.getNodeId()).filter(id -> !id.isEmpty()).map(id -> node(tx, id)),
+        set(tx, request.getName(), Optional.of(request.getNodeId()).filter(id -> !id.isEmpty()).map(id -> Nodes.find(tx, id)),
             request.getAcceptData());
         return SetHomeResponse.getDefaultInstance();
       };
@@ -166,7 +121,7 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
     elsewhere.stream().filter(task -> !VolumeChecks.blocks(task)).findFirst().ifPresent(task -> {
       String service = task.getServiceAnnotations().getName();
       throw Refusal.failedPrecondition("a task of " + service + " uses " + VolumeNames.describe(name) + " on "
-          + NodeName.of(node(tx, task.getNodeId())) + ": first run \"swarmctl service stop " + service + "\"");
+          + NodeName.of(Nodes.find(tx, task.getNodeId())) + ": first run \"swarmctl service stop " + service + "\"");
     });
     elsewhere.forEach(waiting -> replace(tx, waiting));
     if (node.isEmpty() && uses.services(name).isEmpty()) {
@@ -176,7 +131,7 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
     VolumeHome undecided = VolumeHome.undecided(name).withToCreate(true);
     VolumeHome updated = home.filter(old -> old.nodeId().equals(nodeId) && !acceptData)
         .or(() -> stored.map(home.orElse(undecided)::forgotten)).orElse(undecided);
-    put(tx, node.map(updated::on).orElse(updated));
+    HomeRecords.put(tx, node.map(updated::on).orElse(updated));
     if (node.isEmpty()) {
       // A sticky slot would take the volume back to where it was.
       uses.tasks(name).stream().map(task -> SlotHome.id(task.getServiceId(), task.getSlot())).distinct()
@@ -197,29 +152,13 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
 
   @Override
   public void moveHomes(MoveHomesRequest request, StreamObserver<MoveHomesResponse> observer) {
-    calls.writeAsync(observer, () -> visible -> {
-      Node source = node(visible, request.getNodeId());
-      if (!request.getTargetNodeId().isEmpty()) {
-        node(visible, request.getTargetNodeId());
-      }
-      // Operators do not see all of a spec, and its driver options count here.
-      Map<String, Node> targets = HomeMoves.plan(source, request.getTargetNodeId(), store.view());
-      MoveTargets checked = new MoveTargets(source, targets, HomeMoves.hostPaths(source, store.view()));
-      return checked.requireFree(nodes).thenApply(_ -> tx -> {
-        if (!request.getDryRun() && !NodeFitness.drained(node(tx, source.getId()))) {
-          throw Refusal.failedPrecondition("node " + NodeName.of(source) + " is not drained");
-        }
-        MoveHomesResponse.Builder response = MoveHomesResponse.newBuilder();
-        targets.forEach((name, target) -> Homes.named(name, tx).filter(home -> home.nodeId().equals(source.getId()))
-            .ifPresent(home -> {
-              response.putNodes(name, NodeName.of(target));
-              if (!request.getDryRun()) {
-                put(tx, home.movingTo(target.getId()));
-              }
-            }));
-        return response.build();
-      });
-    });
+    calls.writeAsync(observer, () -> _ -> drains.move(request, store.view())
+        .thenApply(move -> tx -> MoveHomesResponse.newBuilder().putAllNodes(move.apply(tx)).build()));
+  }
+
+  @Override
+  public void drainNodes(DrainNodesRequest request, StreamObserver<DrainNodesResponse> observer) {
+    calls.writeAsync(observer, () -> _ -> drains.drain(request, store.view()));
   }
 
   @Override
@@ -250,11 +189,12 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
     if ((whole || !isPinnedElsewhere) && !uses.services(name).isEmpty()) {
       throw Refusal.failedPrecondition("a service mounts volume " + name + ": \"swarmctl volume ls\" shows which");
     }
-    home.filter(its -> !whole && hasRejoined(its, node(view, request.getNodeId()), view)).ifPresent(its -> {
+    home.filter(its -> !whole && hasRejoined(its, Nodes.find(view, request.getNodeId()), view)).ifPresent(its -> {
       throw Refusal.failedPrecondition("this may be the only copy of volume " + name + ": its home is an earlier node with the "
           + "name " + its.nodeName() + ". To use it, run \"swarmctl volume home " + name + " " + its.nodeName() + "\"");
     });
-    List<Node> wanted = request.getNodeId().isEmpty() ? VolumeNodes.withEngines(view) : List.of(node(view, request.getNodeId()));
+    List<Node> wanted =
+        request.getNodeId().isEmpty() ? VolumeNodes.withEngines(view) : List.of(Nodes.find(view, request.getNodeId()));
     Predicate<Node> needed = node -> !request.getNodeId().isEmpty()
         || home.map(VolumeHome::nodeId).orElse("").equals(node.getId());
     wanted.stream().filter(needed).flatMap(node -> VolumeNodes.skipReason(node).stream()).findFirst().ifPresent(node -> {
@@ -279,13 +219,13 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
   }
 
   private static RemoveLocalVolumeResponse removed(Transaction tx, String name, boolean whole, List<String> nodeNames) {
-    boolean hasHome = read(tx, name).isPresent();
+    boolean hasHome = HomeRecords.read(tx, name).isPresent();
     if (!hasHome && nodeNames.isEmpty()) {
       throw Refusal.notFound("volume", name);
     }
     if (!hasHome && UpgradeGate.isOpen(tx, Release.FOURTH)) {
       // The audit log has only calls that write.
-      put(tx, VolumeHome.undecided(name));
+      HomeRecords.put(tx, VolumeHome.undecided(name));
     }
     // A deploy may have come meanwhile, and relies on the home.
     boolean removesHome = !hasHome || whole && new VolumeUses(tx).services(name).isEmpty();

@@ -8,6 +8,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,6 +24,11 @@ public final class NamedObjects {
     if (id.isEmpty()) {
       throw Refusal.invalidArgument(kind.name() + " ID must be provided");
     }
+  }
+
+  /** The object that has this name now, and not a former version of it. */
+  public static <T extends Message> Optional<T> current(StoreView view, Table<T> table, String name) {
+    return view.byName(table, name).stream().filter(object -> !table.isFormer(object)).findFirst();
   }
 
   public static <T extends Message> T find(StoreView view, Table<T> kind, String id) {

@@ -34,6 +34,7 @@ import io.swarmd.store.group.Quorum;
 import io.swarmd.store.home.MountedVolumes;
 import io.swarmd.store.move.TaskMoves;
 import io.swarmd.store.release.UpgradeGate;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -102,8 +103,8 @@ public final class Nodes {
         Node changed = stored.toBuilder().setSpec(request.getSpec())
             .setMeta(Meta.newBuilder(stored.getMeta()).setVersion(request.getNodeVersion())).build();
         boolean drains = NodeFitness.drained(changed) && !NodeFitness.drained(stored);
-        if (drains && hasOthers) {
-          changed = withEvacuation(changed, Calls.unfiltered(tx));
+        if (drains && hasOthers && environment.isPresent()) {
+          changed = withEvacuation(changed, Calls.unfiltered(tx), environment.get().now());
         } else if (Evacuations.of(changed).isEmpty()) {
           changed = Evacuations.end(changed);
         }
@@ -113,13 +114,11 @@ public final class Nodes {
     };
   }
 
-  /** An older leader would stop the tasks of a drained node in the middle of their moves. */
-  private Node withEvacuation(Node drained, StoreView view) {
+  /** Lets tasks that can move keep running until they have. An older leader would stop them in the middle of that. */
+  public static Node withEvacuation(Node drained, StoreView view, Instant now) {
     boolean hasMoves = !NodeFitness.down(drained) && UpgradeGate.isOpen(view, Release.SIXTH)
         && view.find(Index.TASK_BY_NODE, drained.getId()).stream().anyMatch(task -> TaskMoves.isMovable(task, drained, view));
-    return environment.filter(_ -> hasMoves)
-        .map(clock -> Evacuations.start(drained, Evacuation.Cause.DRAIN, Evacuations.DEFAULT_TIMEOUT, clock.now()))
-        .orElse(drained);
+    return hasMoves ? Evacuations.start(drained, Evacuation.Cause.DRAIN, Evacuations.DEFAULT_TIMEOUT, now) : drained;
   }
 
   public static Node find(StoreView view, String id) {

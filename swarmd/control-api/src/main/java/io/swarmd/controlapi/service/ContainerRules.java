@@ -1,5 +1,6 @@
 package io.swarmd.controlapi.service;
 
+import com.google.common.base.Ascii;
 import com.google.protobuf.Duration;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.ContainerSpec;
@@ -12,7 +13,9 @@ import io.swarmd.api.TaskSpec;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.call.Spans;
 import io.swarmd.model.expansion.TaskTemplates;
+import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.volume.VolumeSource;
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -23,6 +26,9 @@ import java.util.regex.Pattern;
 final class ContainerRules {
 
   private static final java.time.Duration SHORTEST = java.time.Duration.ofMillis(1);
+  /** Linux starts no program with a longer argument or variable. Its limit of 128 KiB includes the final NUL. */
+  private static final int MAX_STRING_BYTES = (128 << 10) - 1;
+  private static final int MAX_NAME_LENGTH = 100;
 
   private ContainerRules() {}
 
@@ -33,6 +39,17 @@ final class ContainerRules {
     task.getContainer().getMountsList().stream().filter(mount -> mount.getType() == Mount.Type.CLUSTER)
         .forEach(ContainerRules::checkClusterMount);
     checkHealth(container.getHealthcheck());
+    container.getEnvList().forEach(variable -> checkLength("environment variable " + variable.split("=", 2)[0], variable));
+    container.getCommandList().forEach(word -> checkLength("an argument of the entrypoint", word));
+    container.getArgsList().forEach(word -> checkLength("an argument of the command", word));
+  }
+
+  private static void checkLength(String name, String text) {
+    int bytes = text.getBytes(StandardCharsets.UTF_8).length;
+    if (bytes > MAX_STRING_BYTES) {
+      throw Refusal.invalidArgument(Ascii.truncate(name, MAX_NAME_LENGTH, "...") + " has " + Amounts.bytes(bytes)
+          + ", and Linux allows less than 128 KiB: put the value into a config or secret");
+    }
   }
 
   /** Expands the templates for an example task, so that invalid templates are refused now. */

@@ -4,7 +4,6 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Node;
 import io.swarmd.api.v1.ChangePlan;
-import io.swarmd.api.v1.Evacuation;
 import io.swarmd.api.v1.Evacuation.Cause;
 import io.swarmd.api.v1.EvacuationProgress;
 import io.swarmd.api.v1.EvacuationRequest;
@@ -29,7 +28,6 @@ import io.swarmd.store.Transaction;
 import io.swarmd.store.image.SoleImages;
 import io.swarmd.store.release.UpgradeGate;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
@@ -92,9 +90,7 @@ final class EvacuationsService extends EvacuationsGrpc.EvacuationsImplBase {
         throw Refusal.failedPrecondition(why);
       });
     }
-    Instant now = manager.environment().now();
-    Node started = Evacuations.start(node, request.getCause(), timeout(request), now);
-    tx.update(Table.NODE, timeout(request).isZero() ? Evacuations.enter(started, Evacuation.Phase.DONE, now) : started);
+    tx.update(Table.NODE, Evacuations.startOrSkip(node, request.getCause(), timeout(request), manager.environment().now()));
     return EvacuationProgress.newBuilder().setState(EvacuationProgress.State.MOVING).build();
   }
 

@@ -118,7 +118,8 @@ public final class SimulatedManager {
     UsageTracker usage = new UsageTracker(process, store);
     Store api = observer.storeOf("control-api", store);
     StacksFeature stacks = new StacksFeature(api, new DeployActivity(), ImageLookup.NONE,
-        (task, requests) -> probes.probe(task, requests), new ProxyCounts(usage), (_, _) -> List.of(), (_, _, _) -> { });
+        (task, requests) -> probes.probe(task, requests), new ProxyCounts(usage),
+        (_, _) -> CompletableFuture.completedFuture(Map.of()), (_, _) -> List.of(), (_, _, _) -> { });
     Leadership leadership = new Leadership(process, store, members, place(),
         drivers, hosts, images, keepers.get(), volumes, volumeNodes, usage, stacks, observer);
     ControlService control = new ControlService(process, api, members, Runnable::run);

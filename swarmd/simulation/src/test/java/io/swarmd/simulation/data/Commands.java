@@ -11,6 +11,7 @@ import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.UpdateResourceRequest;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.v1.CreateHomesRequest;
+import io.swarmd.api.v1.DrainNodesRequest;
 import io.swarmd.api.v1.MoveHomesRequest;
 import io.swarmd.api.v1.SetHomeRequest;
 import io.swarmd.controlapi.ControlService;
@@ -85,8 +86,8 @@ record Commands(DataSwarm swarm, Set<Protection> disabled) {
   }
 
   void drainAndMove(String nodeId) {
-    setAvailability(nodeId, Availability.DRAIN);
-    swarm.call(homes()::moveHomes, MoveHomesRequest.newBuilder().setNodeId(nodeId).build());
+    swarm.call(homes()::drainNodes,
+        DrainNodesRequest.newBuilder().addNodeIds(nodeId).addMoves(MoveHomesRequest.newBuilder().setNodeId(nodeId)).build());
   }
 
   Optional<Resource> home(App app) {

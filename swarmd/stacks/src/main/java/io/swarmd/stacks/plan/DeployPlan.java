@@ -2,7 +2,6 @@ package io.swarmd.stacks.plan;
 
 import com.google.common.collect.Maps;
 import com.google.protobuf.BoolValue;
-import io.grpc.Status;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.ApplyStackResponse;
@@ -18,7 +17,6 @@ import io.swarmd.api.v1.StackHistory;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.api.v1.StackRevision.State;
 import io.swarmd.controlapi.call.DryRun;
-import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.service.TagResolution;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.history.SpecDifference;
@@ -27,7 +25,6 @@ import io.swarmd.model.label.AdviceRule;
 import io.swarmd.model.label.LabelWarnings;
 import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.reason.ReasonCode;
-import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.stack.DeploySpecs;
 import io.swarmd.model.stack.StackRecord;
@@ -61,8 +58,6 @@ import java.util.stream.Stream;
 /** The steps of one revision. They are found by writing it to a copy of the store, which also validates it. */
 final class DeployPlan {
 
-  /** A Raft entry must hold two revisions and the history. */
-  private static final int MAX_CONTENT_BYTES = 512 << 10;
   private static final int MAX_LISTED_FIELDS = 2;
 
   private final Planner.Parts parts;
@@ -106,7 +101,8 @@ final class DeployPlan {
     addRemovals();
     target.services().forEach(this::addService);
     after.values().forEach(this::addAdvice);
-    checkSize();
+    RevisionSize.check(stored);
+    RevisionSize.check(new StackView(copy.unfiltered(), stored.name()));
     methods = new Methods(before, new StackView(copy.unfiltered(), stored.name()), after, steps);
   }
 
@@ -168,7 +164,7 @@ final class DeployPlan {
     } else if (step.getWasPaused() || isChange(old.get(), next, wanted.getSpec())) {
       step.setAction(Action.UPDATE);
     } else {
-      step.setProgress(Progress.WRITTEN).setTaskDigest(Specs.taskDigest(next.getSpec())).setWrittenAt(stored.store().version());
+      step.setProgress(Progress.WRITTEN).setTaskDigest(Specs.taskDigest(next.getSpec()));
     }
   }
 
@@ -182,17 +178,6 @@ final class DeployPlan {
     warnings.addAll(LabelWarnings.of(service.getSpec()));
     if (AdviceRule.concerns(service.getSpec())) {
       warnings.addAll(parts.advice().apply(service, copy.unfiltered()));
-    }
-  }
-
-  private void checkSize() {
-    for (StoreView state : List.of(stored.store(), copy.unfiltered())) {
-      int bytes = new StackView(state, stored.name()).currentSpecs().values().stream().mapToInt(ServiceSpec::getSerializedSize)
-          .sum();
-      if (bytes > MAX_CONTENT_BYTES) {
-        throw Refusal.of(Status.RESOURCE_EXHAUSTED, ReasonCode.TOO_LARGE, "services: the specs of stack " + stored.name()
-            + " have " + Amounts.bytes(bytes) + ", and a revision holds " + Amounts.bytes(MAX_CONTENT_BYTES));
-      }
     }
   }
 
@@ -254,6 +239,8 @@ final class DeployPlan {
     StackEditor stack = editor(tx);
     long base = Succession.prepare(stack, target);
     verify.ifPresent(isOn -> stack.history().setVerify(BoolValue.of(isOn)));
+    // The plan's own version may be that of a copy.
+    steps.values().stream().filter(step -> step.getAction() == Action.KEEP).forEach(step -> step.setWrittenAt(tx.version()));
     List<DeployStep> all = withSupersededSteps();
     long number = stack.add(revision.clone().setBase(base).addAllSteps(all).setChanges(summary(all))
         .setRequestId(options.getRequestId()).setStuckTimeout(options.getStuckTimeout()));

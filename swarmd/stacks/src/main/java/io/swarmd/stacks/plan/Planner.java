@@ -67,7 +67,7 @@ public final class Planner {
     }
     // A revision that is being undone first waits for a service once all its writes are reverted.
     if (stack.newest().filter(newest -> newest.getState() == State.RESTORING && newest.getWaitsFor().isEmpty()).isPresent()) {
-      throw busy(stack);
+      throw busy(stack.name());
     }
     return CompletableFuture
         .supplyAsync(() -> new DeployPlan(parts, stack, target.apply(stack), author.build(), managerId, options), workers)
@@ -87,12 +87,17 @@ public final class Planner {
       return plan.preview();
     }
     if (!plan.isCurrent(tx)) {
-      throw busy(stack);
+      throw busy(stack.name());
     }
     return plan.changesNothing() ? plan.confirm(tx) : plan.submit(tx, options);
   }
 
-  private static StatusRuntimeException busy(StackView stack) {
-    return Refusal.of(Status.ABORTED, ReasonCode.OUT_OF_SEQUENCE, "stack " + stack.name() + " is being changed: try again");
+  /** The manager that the client has called. */
+  public String managerId() {
+    return managerId;
+  }
+
+  public static StatusRuntimeException busy(String stack) {
+    return Refusal.of(Status.ABORTED, ReasonCode.OUT_OF_SEQUENCE, "stack " + stack + " is being changed: try again");
   }
 }

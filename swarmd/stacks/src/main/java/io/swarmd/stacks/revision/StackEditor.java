@@ -16,6 +16,7 @@ import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.reason.UpdateReason;
 import io.swarmd.model.record.InternalResources;
 import io.swarmd.model.secret.InternalSecrets;
+import io.swarmd.model.stack.RevisionContents;
 import io.swarmd.model.stack.StackRecord;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.RolloutTransitions;
@@ -24,6 +25,7 @@ import io.swarmd.store.Records;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.image.UnneededImages;
+import io.swarmd.store.release.UpgradeGate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -84,7 +86,11 @@ public final class StackEditor {
   public void setContent(long number, RevisionContent content) {
     String id = StackRecord.contentId(view.name(), number);
     if (!content.equals(view.content(number))) {
-      Records.put(tx, Table.SECRET, InternalSecrets.with(id, content, tx.get(Table.SECRET, id)));
+      RevisionContent stored = RevisionContents.toStored(content);
+      if (!stored.getCompressedServices().isEmpty()) {
+        UpgradeGate.use(tx, RevisionContents.COMPRESSION);
+      }
+      Records.put(tx, Table.SECRET, InternalSecrets.with(id, stored, tx.get(Table.SECRET, id)));
     }
     Set<String> files = new TreeSet<>();
     Set<String> images = new TreeSet<>();

@@ -8,8 +8,8 @@ import io.swarmd.api.v1.RevisionService;
 import io.swarmd.api.v1.StackHistory;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.model.record.InternalResources;
-import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.service.Stack;
+import io.swarmd.model.stack.RevisionContents;
 import io.swarmd.model.stack.StackRecord;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -39,8 +39,7 @@ public record StackView(StoreView store, String name) {
 
   /** Empty content for a revision that is not kept. */
   public RevisionContent content(long revision) {
-    return InternalSecrets.read(store.get(Table.SECRET, StackRecord.contentId(name, revision)),
-        RevisionContent.getDefaultInstance());
+    return RevisionContents.read(store.get(Table.SECRET, StackRecord.contentId(name, revision)));
   }
 
   public Map<String, ServiceSpec> specs(long revision) {

@@ -1,5 +1,6 @@
 package io.swarmd.web.change;
 
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.GetNodeRequest;
@@ -7,6 +8,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeSpec;
 import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.v1.ChangePlan;
+import io.swarmd.api.v1.DrainNodesRequest;
 import io.swarmd.api.v1.MoveHomesRequest;
 import io.swarmd.api.v1.PlanAvailabilityRequest;
 import io.swarmd.dockerapi.cluster.Managers;
@@ -45,13 +47,25 @@ record NodeActions(Managers managers) {
   }
 
   private List<String> applyDrain(String id, boolean moveData) {
-    List<String> warnings = setAvailability(id, NodeSpec.Availability.DRAIN);
     if (!moveData) {
-      return warnings;
+      return setAvailability(id, NodeSpec.Availability.DRAIN);
     }
+    MoveHomesRequest move = MoveHomesRequest.newBuilder().setNodeId(id).build();
     try {
-      managers.volumeHomes().moveHomes(MoveHomesRequest.newBuilder().setNodeId(id).build());
-      return List.of();
+      managers.volumeHomes().drainNodes(DrainNodesRequest.newBuilder().addNodeIds(id).addMoves(move).build());
+    } catch (StatusRuntimeException failed) {
+      if (failed.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
+        throw failed;
+      }
+      drainOnOlderLeader(move);
+    }
+    return List.of();
+  }
+
+  private void drainOnOlderLeader(MoveHomesRequest move) {
+    setAvailability(move.getNodeId(), NodeSpec.Availability.DRAIN);
+    try {
+      managers.volumeHomes().moveHomes(move);
     } catch (StatusRuntimeException failed) {
       throw new Failure(409, "The node is drained, but the move of its data is not confirmed: "
           + failed.getStatus().getDescription() + ". Try again, or activate the node.");
