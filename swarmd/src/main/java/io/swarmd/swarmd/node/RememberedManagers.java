@@ -1,5 +1,6 @@
 package io.swarmd.swarmd.node;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.file.DamagedFiles;
 import io.swarmd.identity.file.StateDirectory;
@@ -11,7 +12,12 @@ import io.swarmd.loop.Environment;
 import io.swarmd.swarmd.flags.Options;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +25,7 @@ import org.slf4j.LoggerFactory;
 final class RememberedManagers {
 
   private static final Logger log = LoggerFactory.getLogger(RememberedManagers.class);
+  private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
   private final ManagerListFile main;
   private final ManagerListFile copy;
@@ -54,7 +61,18 @@ final class RememberedManagers {
   KnownManagers load(Environment environment, Options options) {
     List<KnownManager> first = options.recovery.forceNewCluster ? List.of()
         : options.joinAddress.isEmpty() ? main.read() : List.of(new KnownManager("", options.joinAddress));
-    return new KnownManagers(environment.random(), first, this::save);
+    return new KnownManagers(environment.random(), first, waitingBriefly(this::save));
+  }
+
+  /**
+   * Saves in order, and waits for each save for a moment at most. The session loop calls this, and it has to report a disk that
+   * hangs.
+   */
+  static Consumer<List<KnownManager>> waitingBriefly(Consumer<List<KnownManager>> save) {
+    Executor inOrder =
+        MoreExecutors.newSequentialExecutor(work -> Thread.ofPlatform().daemon().name("save-managers").start(work));
+    return managers -> CompletableFuture.runAsync(() -> save.accept(managers), inOrder).copy()
+        .completeOnTimeout(null, MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS).join();
   }
 
   /** A full disk must not end the session that reported the managers. */
