@@ -75,7 +75,7 @@ public final class StacksService extends StacksGrpc.StacksImplBase {
       Deployment deployment = new Deployment(deploys, request, user, planner, calls.committer());
       return _ -> {
         owned(request.getApply().getStack(), user);
-        return CompletableFuture.supplyAsync(deployment::run, manager.workers()).thenApply(response -> _ -> response);
+        return deployment.run().thenApply(response -> _ -> response);
       };
     }, calls::ifStillLeading);
   }

@@ -30,7 +30,12 @@ public final class DryRun {
   /** Leaves room for objects that grow before the writes are committed. */
   private static final long MAX_BATCH_BYTES = ReplicatedLog.MAX_ENTRY_BYTES * 3L / 4;
 
-  private record Write(Function<Transaction, ?> closure, long bytes) {}
+  private record Write(Function<Transaction, ?> closure, long bytes) {
+
+    void repeatIn(Transaction tx) {
+      var _ = closure.apply(tx);
+    }
+  }
 
   private final Environment environment;
   private final User user;
@@ -98,6 +103,6 @@ public final class DryRun {
       }
       batches.getFirst().addFirst(write);
     }
-    return batches.stream().<Consumer<Transaction>>map(batch -> tx -> batch.forEach(write -> write.closure().apply(tx))).toList();
+    return batches.stream().<Consumer<Transaction>>map(batch -> tx -> batch.forEach(write -> write.repeatIn(tx))).toList();
   }
 }

@@ -117,6 +117,7 @@ public final class SimulatedManager {
     LocalStore store = LocalStore.start(process, group.log(member), Metrics.NONE);
     UsageTracker usage = new UsageTracker(process, store);
     Store api = observer.storeOf("control-api", store);
+    // The plan of homes blocks until nodes respond, which one thread cannot simulate. So it sees no volumes on them.
     StacksFeature stacks = new StacksFeature(api, new DeployActivity(), ImageLookup.NONE,
         (task, requests) -> probes.probe(task, requests), new ProxyCounts(usage),
         (_, _) -> CompletableFuture.completedFuture(Map.of()), (_, _) -> List.of(), (_, _, _) -> { });

@@ -3,15 +3,11 @@ package io.swarmd.simulation.advice;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.BindableService;
-import io.grpc.stub.StreamObserver;
 import io.swarmd.alerts.AlertsFeature;
 import io.swarmd.alerts.StatusBoard;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
-import io.swarmd.api.v1.DeployPreparationGrpc;
 import io.swarmd.api.v1.ObjectStatus;
-import io.swarmd.api.v1.PrepareDeployRequest;
-import io.swarmd.api.v1.PrepareDeployResponse;
 import io.swarmd.api.v1.User;
 import io.swarmd.backups.BackupsFeature;
 import io.swarmd.backups.volume.StackBackupsService;
@@ -156,7 +152,7 @@ abstract class AdvisedSwarm {
     List<BindableService> services =
         new ArrayList<>(new AlertsFeature(new Observer() { }::webhookIsCalled, board()).services(manager));
     services.addAll(List.of(leader.control().orElseThrow(), leader.homes().orElseThrow(), leader.stacks().orElseThrow(),
-        leader.volumeBackups(backups).orElseThrow(), new RoutesService(manager, proxyReports()), new EmptyPreparation(),
+        leader.volumeBackups(backups).orElseThrow(), new RoutesService(manager, proxyReports()),
         stackBackups(), new AccessService(environment, store(), leader.members(), Runnable::run),
         new LocalVolumesService(environment, store(), leader.members(), Runnable::run,
             (_, _) -> CompletableFuture.completedFuture(Map.of()), (_, _) -> "")));
@@ -166,15 +162,6 @@ abstract class AdvisedSwarm {
 
   StackBackupsService stackBackups() {
     return new StackBackupsService(new ManagerContext(environment, store(), leader().members(), Runnable::run), backups);
-  }
-
-  /** The daemon's service only saves round trips, but without one swarmctl takes the manager for an older release. */
-  private static final class EmptyPreparation extends DeployPreparationGrpc.DeployPreparationImplBase {
-    @Override
-    public void prepareDeploy(PrepareDeployRequest request, StreamObserver<PrepareDeployResponse> observer) {
-      observer.onNext(PrepareDeployResponse.getDefaultInstance());
-      observer.onCompleted();
-    }
   }
 
   ProxyReports proxyReports() {

@@ -16,6 +16,7 @@ import io.swarmd.simulation.storage.Disks;
 import io.swarmd.simulation.storage.StorageBehavior;
 import io.swarmd.store.Table;
 import io.swarmd.store.backup.SafeBackup;
+import io.swarmd.store.home.Homes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +35,19 @@ class VolumeAdviceTest extends AdvisedSwarm {
     advance(1);
     swarmctl("volume backup " + VOLUME);
     advance(20);
+  }
+
+  @Test
+  void dataWithoutAHome() {
+    create("files", "--mount type=volume,source=loose,target=/data");
+    String nodeId = liveTasks("files").getFirst().getNodeId();
+
+    // These managers cannot ask the node for the volume, so the command would ask the user.
+    swarmctl(awaitAdvice(NextStep.PIN_DATA, "loose", nodeId).replaceFirst(".*swarmctl ", "") + " --force");
+
+    advance(5);
+    assertThat(Homes.named("loose", store().view()).orElseThrow().nodeId()).isEqualTo(nodeId);
+    assertThat(status("loose").getNextStep()).isEmpty();
   }
 
   @Test

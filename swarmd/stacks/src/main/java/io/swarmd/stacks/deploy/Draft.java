@@ -1,5 +1,7 @@
 package io.swarmd.stacks.deploy;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import com.google.protobuf.Message;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
@@ -28,16 +30,15 @@ import io.swarmd.stacks.revision.Specs;
 import io.swarmd.stacks.revision.StackView;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import io.swarmd.store.Transaction;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Writes one deploy to a copy of the state, and collects the response: first the objects, then the homes, then the revision.
- * Services are only tried here, as the deploy loop writes them later. Blocks while it asks nodes.
+ * Services are only tried here, as the deploy loop writes them later. Blocks while it asks nodes for mounts and volumes.
  */
 final class Draft {
 
@@ -67,40 +68,41 @@ final class Draft {
     this.before = stackOn(copy);
   }
 
-  Outcome write() {
+  CompletableFuture<Outcome> write() {
     List<TestedObject> objects = DryRunDeployment.write(environment(), copy, DeployRequests.objects(request).build());
     response.addAllObjects(objects).addAllObjects(data.comparedSeeds());
     List<ServiceSpec> inFiles = DeployRequests.specs(request).stream().map(this::withKeptFields).toList();
-    ServiceTrial trial = tryServices(inFiles);
-    if (hasRefusal(objects) || hasRefusal(trial.results())) {
-      response.addAllObjects(trial.results());
-      return Outcome.REJECTED;
+    ServiceTrial first = tryServices(inFiles);
+    if (hasRefusal(objects) || hasRefusal(first.results())) {
+      response.addAllObjects(first.results());
+      return completedFuture(Outcome.REJECTED);
     }
     DeployMounts mounts = DeployMounts.plan(request, inFiles, query ->
         new MountPlanner(query, parts.images(), planner.managerId(), before.store(), rights).plan());
     response.addAllPulledImages(mounts.pulledImages()).setHasUnknownImages(mounts.hasUnknownImages());
     if (mounts.isPulling()) {
-      return Outcome.PULLING;
+      return completedFuture(Outcome.PULLING);
     }
     warnings.addAll(mounts.warnings());
     // The rules for data depend on the generated mounts.
-    trial = mounts.services().equals(inFiles) ? trial : tryServices(mounts.services());
+    ServiceTrial trial = mounts.services().equals(inFiles) ? first : tryServices(mounts.services());
     response.addAllObjects(trial.results());
     StackHomes homes = planHomes(mounts.services());
     if (hasRefusal(trial.results()) || response.getErrorsCount() > 0) {
-      return Outcome.REJECTED;
+      return completedFuture(Outcome.REJECTED);
     }
     CreateHomesResponse created = copy.write(HomeRecords.creation(homes.toCreate(), before.store()));
     if (request.getSkipImages()) {
+      return completedFuture(Outcome.ACCEPTED);
+    }
+    return writeRevision(mounts.services()).thenApply(_ -> {
+      response.addAllUnusedFiles(new UnusedFiles(environment(), copy, before.name()).remove());
+      if (request.getApply().getOptions().getDryRun()) {
+        return describeDryRun(trial, homes);
+      }
+      response.addAllHomes(homes.keptLines(created));
       return Outcome.ACCEPTED;
-    }
-    writeRevision(mounts.services());
-    response.addAllUnusedFiles(new UnusedFiles(environment(), copy, before.name()).remove());
-    if (request.getApply().getOptions().getDryRun()) {
-      return describeDryRun(trial, homes);
-    }
-    response.addAllHomes(homes.keptLines(created));
-    return Outcome.ACCEPTED;
+    });
   }
 
   DeployStackResponse response(Outcome outcome) {
@@ -144,7 +146,7 @@ final class Draft {
     return homes;
   }
 
-  private void writeRevision(List<ServiceSpec> services) {
+  private CompletableFuture<?> writeRevision(List<ServiceSpec> services) {
     ApplyStackRequest.Builder apply = request.getApply().toBuilder();
     for (int at = 0; at < services.size(); at++) {
       ServiceSpec.Builder spec = withIds(DeployRequests.withPlaceholder(services.get(at))).toBuilder();
@@ -153,12 +155,11 @@ final class Draft {
       }
       apply.getServicesBuilder(at).setSpec(spec);
     }
-    Function<Transaction, ApplyStackResponse> revision =
-        planner.plan(stackOn(copy), stack -> Target.ofDeploy(apply.build(), stack), parts.manager().workers()).join();
-    copy.write(tx -> {
-      applied = revision.apply(tx);
-      return applied;
-    });
+    return planner.plan(stackOn(copy), stack -> Target.ofDeploy(apply.build(), stack), parts.manager().workers())
+        .thenApply(revision -> copy.write(tx -> {
+          applied = revision.apply(tx);
+          return applied;
+        }));
   }
 
   private ServiceSpec withIds(ServiceSpec spec) {
