@@ -25,7 +25,10 @@ import io.swarmd.api.v1.GetRightsResponse;
 import io.swarmd.api.v1.PackedFile;
 import io.swarmd.api.v1.PackedFolder;
 import io.swarmd.model.files.PackedFiles;
+import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.release.Release;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -273,6 +276,24 @@ class StackFilesTest {
     assertThat(web.getMountsList()).extracting(Mount::getType, Mount::getTarget)
         .containsExactly(tuple(Mount.Type.VOLUME, "/data"), tuple(Mount.Type.BIND, "/allowed"));
     assertThat(line.err).contains("sends the file ./nginx.conf with the stack, so tasks cannot write it");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 209715201, has more than 200 MiB", "20001, 0, 'has more than 20000 files, or 40 levels of directories'"})
+  void directoryPastTheLimitOfUploadsIsRejected(int files, long size, String reason) throws IOException {
+    Node.Builder node = Node.newBuilder().setRole(NodeRole.MANAGER);
+    node.getDescriptionBuilder().setCanManage(true).setRelease(Release.CURRENT.number()).getEngineBuilder()
+        .putLabels(NetworkCarrier.EXECUTOR_LABEL, "docker");
+    line.control.nodes.add(node.build());
+    write("site/0", "rw-r--r--", "");
+    for (int number = 0; number < files; number++) {
+      try (RandomAccessFile file = new RandomAccessFile(directory.resolve("site/" + number).toFile(), "rw")) {
+        file.setLength(size);
+      }
+    }
+
+    assertRejected("cannot send ./site with the stack: it " + reason + "; put it into the image, or mount a volume",
+        web("./site:/site:ro"), FROM_A_LAPTOP);
   }
 
   @Test

@@ -127,8 +127,9 @@ public final class ImageFinder implements AutoCloseable {
 
   private void begin(Task task, StoreView view, FindImageRequest request, Requester requester) {
     Node node = view.get(Table.NODE, requester.nodeId()).orElse(Node.getDefaultInstance());
-    WantedImage wanted = WantedImage.of(task, node);
-    if (RegistryOnly.applies(task, view)) {
+    WantedImage wanted =
+        request.getUpload().isEmpty() ? WantedImage.of(task, node) : WantedImage.ofUpload(task, request.getUpload());
+    if (request.getUpload().isEmpty() && RegistryOnly.applies(task, view)) {
       RegistryOnly.respond(request, requester.answer());
       return;
     }
@@ -168,7 +169,7 @@ public final class ImageFinder implements AutoCloseable {
     KnownImage usable = SourceRules.withoutCycles(search.known,
         searches.values().stream().flatMap(each -> each.known.transfers().values().stream()), requester.nodeId());
     Step usual = SourceRules.next(usable, search.wanted.isPinned(), requester.nodeId(), requester.failed(), now);
-    Step step = search.wanted.isId() ? SourceRules.withoutRegistry(usual, usable, now)
+    Step step = search.wanted.isInNoRegistry() ? SourceRules.withoutRegistry(usual, search.wanted, usable, now)
         : isInUpdate(requester.taskId(), view) ? SourceRules.inUpdate(usual, requester.pullFailed()) : usual;
     switch (step) {
       case Step.Keep keep -> respond(requester, found(source(requester.nodeId(),

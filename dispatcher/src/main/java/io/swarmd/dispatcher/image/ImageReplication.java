@@ -230,22 +230,22 @@ public final class ImageReplication extends Reconciler<String> {
       });
       case Node _ -> nodeChanged(id, after.get(Table.NODE, id).filter(ImageCopies::servesImages), now);
       case Service _ -> setNeeds(id, now, after.get(Table.SERVICE, id).stream().flatMap(service ->
-          Stream.of(NeededImage.of(service.getPreviousSpec(), false), NeededImage.of(service.getSpec(), true))));
+          Stream.concat(NeededImage.all(service.getPreviousSpec(), false), NeededImage.all(service.getSpec(), true))));
       case Secret _ -> setNeeds(id, now, UnreadableRecordException
           .skipping(() -> RevisionContents.read(after.get(Table.SECRET, id))).stream()
-          .flatMap(content -> content.getServicesList().stream()).map(service -> NeededImage.of(service.getSpec(), false)));
+          .flatMap(content -> content.getServicesList().stream()).flatMap(service -> NeededImage.all(service.getSpec(), false)));
       default -> images.keySet().forEach(this::enqueue);
     }
   }
 
-  private void setNeeds(String owner, Instant now, Stream<Optional<NeededImage>> needs) {
+  private void setNeeds(String owner, Instant now, Stream<NeededImage> needs) {
     for (String reference : Objects.requireNonNullElse(referencesByOwner.remove(owner), Set.<String>of())) {
       Image image = images.get(reference);
       image.needs.remove(owner);
       image.builtFor.remove(owner);
       needsChanged(image, now);
     }
-    needs.flatMap(Optional::stream).forEach(need -> {
+    needs.forEach(need -> {
       Image image = images.computeIfAbsent(need.reference(), Image::new);
       image.needs.put(owner, need);
       referencesByOwner.computeIfAbsent(owner, _ -> new HashSet<>()).add(image.reference);

@@ -96,13 +96,18 @@ final class SourceRules {
   }
 
   /** The step for an image that only nodes can have. Whatever the registry has under its tag is another image. */
-  static Step withoutRegistry(Step defaultStep, KnownImage image, long nowNanos) {
+  static Step withoutRegistry(Step defaultStep, WantedImage wanted, KnownImage image, long nowNanos) {
     if (!(defaultStep instanceof Step.PullFromRegistry)) {
       return defaultStep;
     }
-    return nowNanos - image.queriedNanos().orElseThrow() >= NODE_QUERY_INTERVAL.toNanos() ? new Step.QueryAllNodes()
-        : new Step.Wait(List.of(), "no node has the image that the tag was resolved to: start a node that has it, or build "
-            + "it again and then deploy or update with --force", MAX_WAIT_SECONDS);
+    if (nowNanos - image.queriedNanos().orElseThrow() >= NODE_QUERY_INTERVAL.toNanos()) {
+      return new Step.QueryAllNodes();
+    }
+    String reason = wanted.isId()
+        ? "no node has the image that the tag was resolved to: start a node that has it, or build it again and then deploy or "
+            + "update with --force"
+        : "no node has the uploaded directory: start a node that has it, or deploy the stack again";
+    return new Step.Wait(List.of(), reason, MAX_WAIT_SECONDS);
   }
 
   /** No node can serve the image. */

@@ -1,10 +1,12 @@
 package io.swarmd.dispatcher.image;
 
+import io.grpc.Status;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.Node;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.v1.ImageDescription;
+import io.swarmd.model.files.Upload;
 import io.swarmd.model.image.ImageName;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.platform.PlatformMatch;
@@ -40,6 +42,18 @@ record WantedImage(String reference, Optional<Version> version, String architect
         ? ResolvedImages.exactReference(container) : container.getImage();
     boolean isPinned = isId(reference) || ImageName.of(reference).hasDigest();
     return new WantedImage(reference, isPinned ? Optional.empty() : Optional.of(Version.of(task)), architecture);
+  }
+
+  /** Its name is derived from its content. */
+  static WantedImage ofUpload(Task task, String image) {
+    if (Upload.in(task.getSpec().getContainer()).stream().map(Upload::image).noneMatch(image::equals)) {
+      throw Status.PERMISSION_DENIED.withDescription("task " + task.getId() + " does not mount that upload").asRuntimeException();
+    }
+    return new WantedImage(image, Optional.empty(), "");
+  }
+
+  boolean isInNoRegistry() {
+    return isId() || Upload.isImage(reference);
   }
 
   /** Registries cannot be queried by id. */

@@ -1,26 +1,17 @@
 package io.swarmd.swarmctl.engine;
 
-import com.google.protobuf.ByteString;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
 import io.swarmd.api.v1.DescribeImageRequest;
 import io.swarmd.api.v1.UploadImageRequest;
 import io.swarmd.api.v1.UploadImageResponse;
-import io.swarmd.http.SinkOutputStream;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.util.zip.Deflater;
-import java.util.zip.GZIPOutputStream;
 
 /** Makes sure that the swarm has a built image, before any service is changed to use it. */
 public record ImageUpload(Invocation in, DockerProgram docker) {
-
-  private static final int PART_BYTES = 64 << 10;
 
   /** Sends nothing if the manager has an image of this name, whose tag is derived from its id. */
   public void sendIfMissing(String name) {
@@ -29,9 +20,10 @@ public record ImageUpload(Invocation in, DockerProgram docker) {
       call.write(UploadImageRequest.newBuilder().setName(name).build());
       if (call.read() != null) {
         in.err().println("Uploading image " + name);
-        send(name, call);
-        call.read();
+        UploadStream.send(call, part -> UploadImageRequest.newBuilder().setData(part).build(), out -> docker.save(name, out));
       }
+    } catch (IOException failed) {
+      throw new CommandException("cannot upload the image " + name + ": " + failed.getMessage());
     } catch (StatusException failed) {
       switch (failed.getStatus().getCode()) {
         case UNIMPLEMENTED -> requireOnSomeNode(name, "the manager needs swarmd 0.5 or newer for uploads");
@@ -42,29 +34,6 @@ public record ImageUpload(Invocation in, DockerProgram docker) {
       throw CommandException.interrupted();
     } finally {
       call.cancel("the upload has ended", null);
-    }
-  }
-
-  private void send(String name, BlockingClientCall<UploadImageRequest, ?> call) throws InterruptedException, StatusException {
-    try (OutputStream archive = new FastGzip(new BufferedOutputStream(new SinkOutputStream(part -> write(call, part)),
-        PART_BYTES))) {
-      docker.save(name, archive);
-    } catch (IOException failed) {
-      if (failed.getCause() instanceof StatusException refused) {
-        throw refused;
-      }
-      throw new CommandException("cannot upload the image " + name + ": " + failed.getMessage());
-    }
-    call.halfClose();
-  }
-
-  private static void write(BlockingClientCall<UploadImageRequest, ?> call, ByteBuffer part) throws IOException {
-    try {
-      call.write(UploadImageRequest.newBuilder().setData(ByteString.copyFrom(part)).build());
-    } catch (StatusException refused) {
-      throw new IOException(refused);
-    } catch (InterruptedException interrupted) {
-      throw CommandException.interrupted();
     }
   }
 
@@ -84,15 +53,6 @@ public record ImageUpload(Invocation in, DockerProgram docker) {
     if (!isFound) {
       throw new CommandException("no node has the image " + name + ", and " + whyNoUpload
           + ": build on a node, or use an image from a registry\nNothing was changed.");
-    }
-  }
-
-  /** The default level is slower than most links. */
-  private static final class FastGzip extends GZIPOutputStream {
-
-    FastGzip(OutputStream out) throws IOException {
-      super(out, PART_BYTES);
-      def.setLevel(Deflater.BEST_SPEED);
     }
   }
 }

@@ -66,7 +66,7 @@ record DeployReport(Invocation in, Project project, StackSpecs wanted) {
   }
 
   /** For a dry run. */
-  void printPlan(DeployStackRequest request, DeployStackResponse response, StoredStack stored) {
+  void printPlan(DeployStackRequest request, DeployStackResponse response, StoredStack stored, List<DirectoryUpload> uploads) {
     in.warn(response.getWarningsList());
     printMethods(in, response.getApplied());
     List<String> lines = new ArrayList<>();
@@ -78,6 +78,7 @@ record DeployReport(Invocation in, Project project, StackSpecs wanted) {
       }
     }
     response.getPulledImagesList().forEach(image -> lines.add("Would pull " + image + ", and keep each VOLUME that it declares"));
+    uploads.forEach(upload -> lines.add("Would upload " + upload.path()));
     lines.addAll(response.getHomesList());
     for (String name : wanted.services.keySet()) {
       if (request.getUnbuiltList().contains(name)) {

@@ -14,6 +14,7 @@ import io.swarmd.compose.project.Storage;
 import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.digest.Sha256;
 import io.swarmd.model.files.PackedFiles;
+import io.swarmd.model.files.Upload;
 import io.swarmd.model.files.UploadedFileName;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.text.CommaSeparated;
@@ -46,6 +47,8 @@ final class ProjectBinds {
   final List<Problem> warnings = new ArrayList<>();
   /** The configs and secrets that have seeded a volume and are no longer updated, with the warning for a changed directory. */
   final Map<String, Problem> usedSeeds = new LinkedHashMap<>();
+  /** The directories that are too large for a config, by their path. */
+  final Map<Path, DirectoryUpload> uploads = new LinkedHashMap<>();
 
   private final Project project;
   private final StackSpecs wanted;
@@ -146,7 +149,12 @@ final class ProjectBinds {
   /** Whether services of the stack get this path as an upload now. */
   private boolean isUploaded(Bind bind) {
     String name = UploadedFileName.of(project.name(), relative(bind.source()), false);
-    return isUsedSecret(name) || isUsedConfig(name);
+    return isUsedSecret(name) || isUsedConfig(name) || isLargeUpload(bind);
+  }
+
+  private boolean isLargeUpload(Bind bind) {
+    String pathHash = Upload.pathHash(relative(bind.source()));
+    return storedContainers().flatMap(user -> Upload.in(user).stream()).anyMatch(upload -> upload.pathHash().equals(pathHash));
   }
 
   private Stream<ContainerSpec> storedContainers() {
@@ -219,16 +227,14 @@ final class ProjectBinds {
     if (!SentFile.isPlain(bind.source()) && staysForOlderNodes(bind)) {
       return;
     }
-    String name = UploadedFileName.of(project.name(), relative(bind.source()), false);
     try {
-      SentFile file = read(name, bind, bind.source(), false);
-      change(bind, spec -> {
-        spec.getTaskBuilder().getContainerBuilder().removeMounts(index(bind, spec));
-        dropBindLabels(spec, bind.mount().getTarget());
-        addReference(spec, name, file.isPrivate(), file.isPacked() ? Optional.empty() : Optional.of(file.file()), bind);
-      });
-    } catch (SentFile.UnsendableException unsent) {
-      if (mayStay && unsent.isData) {
+      if (Files.isDirectory(bind.source()) && (uploads.containsKey(bind.source()) || isLargeUpload(bind))) {
+        sendAsImage(bind);
+      } else {
+        sendAsConfigIfItFits(bind);
+      }
+    } catch (UnsendableException unsent) {
+      if (mayStay && unsent.reason != UnsendableException.Cause.LINK_OUT) {
         warnings.add(problem(bind, "mounts " + displayPath(bind.source()) + " from this node, and does not upload it: it "
             + unsent.getMessage()));
       } else {
@@ -237,18 +243,53 @@ final class ProjectBinds {
     }
   }
 
-  private void reject(Bind bind, Path source, SentFile.UnsendableException unsent) {
-    problems.add(problem(bind, "cannot send " + displayPath(source) + " with the stack: it " + unsent.getMessage()
-        + (unsent.isData ? "; put it into the image, or mount a volume" : "; put a copy in its place")));
+  private void sendAsConfigIfItFits(Bind bind) throws UnsendableException {
+    String name = UploadedFileName.of(project.name(), relative(bind.source()), false);
+    SentFile file;
+    try {
+      file = read(name, bind, bind.source(), false);
+    } catch (UnsendableException unsent) {
+      // Nodes store an image unencrypted.
+      boolean hasSecret = secretFiles.stream().anyMatch(secret -> secret.startsWith(bind.source()));
+      if (unsent.reason != UnsendableException.Cause.TOO_LARGE || !Files.isDirectory(bind.source()) || hasSecret
+          || !stored.takesLargeUploads()) {
+        throw unsent;
+      }
+      sendAsImage(bind);
+      return;
+    }
+    change(bind, spec -> {
+      spec.getTaskBuilder().getContainerBuilder().removeMounts(index(bind, spec));
+      dropBindLabels(spec, bind.mount().getTarget());
+      addReference(spec, name, file.isPrivate(), file.isPacked() ? Optional.empty() : Optional.of(file.file()), bind);
+    });
+  }
+
+  private void sendAsImage(Bind bind) throws UnsendableException {
+    if (!uploads.containsKey(bind.source())) {
+      uploads.put(bind.source(), DirectoryUpload.read(project.name(), relative(bind.source()), bind.source()));
+    }
+    Mount mount = uploads.get(bind.source()).upload().mountAt(bind.mount().getTarget());
+    change(bind, spec -> {
+      spec.getTaskBuilder().getContainerBuilder().setMounts(index(bind, spec), mount);
+      dropBindLabels(spec, mount.getTarget());
+    });
+  }
+
+  private void reject(Bind bind, Path source, UnsendableException unsent) {
+    String advice = unsent.reason == UnsendableException.Cause.LINK_OUT ? "put a copy in its place"
+        : "put it into the image, or mount a volume";
+    problems.add(
+        problem(bind, "cannot send " + displayPath(source) + " with the stack: it " + unsent.getMessage() + "; " + advice));
   }
 
   /** Reads each path once, and adds its config or secret to the stack. */
-  private SentFile read(String name, Bind bind, Path source, boolean fillsVolume) throws SentFile.UnsendableException {
+  private SentFile read(String name, Bind bind, Path source, boolean fillsVolume) throws UnsendableException {
     if (!sent.containsKey(name)) {
       SentFile file = SentFile.read(source, fillsVolume, secretFiles);
       if (file.data().size() + sent.values().stream().mapToLong(other -> other.data().size()).sum() > MAX_UPLOAD_BYTES) {
-        throw new SentFile.UnsendableException("would bring the files of the stack over " + (MAX_UPLOAD_BYTES >> 20) + " MiB",
-            true);
+        throw new UnsendableException("would bring the files of the stack over " + (MAX_UPLOAD_BYTES >> 20) + " MiB",
+            UnsendableException.Cause.TOO_LARGE);
       }
       sent.put(name, file);
       Annotations annotations = wanted.annotations(name, Map.of());
@@ -310,7 +351,7 @@ final class ProjectBinds {
         boolean isSecret = read(name, bind, directory, true).isPrivate();
         change(bind, spec -> addReference(spec, name, isSecret, Optional.empty(), bind));
       }
-    } catch (SentFile.UnsendableException unsent) {
+    } catch (UnsendableException unsent) {
       reject(bind, directory, unsent);
     }
   }
@@ -330,7 +371,7 @@ final class ProjectBinds {
     try {
       read(name, bind, directory, true);
       usedSeeds.put(name, changed);
-    } catch (SentFile.UnsendableException grown) {
+    } catch (UnsendableException grown) {
       warnings.add(changed);
     }
   }

@@ -82,8 +82,7 @@ final class ServiceImages {
 
   /** Whether {@link #choose} may build or upload an image. */
   boolean mayBuild() {
-    return builds
-        && project.services().values().stream().anyMatch(service -> service.build().isPresent() || isNeverPulled(service));
+    return project.services().values().stream().anyMatch(service -> service.build().isPresent() || isNeverPulled(service));
   }
 
   /**

@@ -52,18 +52,24 @@ final class StackDeployment {
   private void deploy() {
     translation.adaptTo(stored);
     StackSubmission submission = new StackSubmission(in, stored);
-    if (images.mayBuild()) {
-      // A build may take minutes, so mistakes are reported before it.
+    boolean isDryRun = in.on(StackCommands.DRY_RUN.name());
+    List<DirectoryUpload> missing = translation.uploads().stream().filter(upload -> upload.isMissing(in)).toList();
+    if (!isDryRun && (images.mayBuild() || !missing.isEmpty())) {
+      // A build or an upload may take minutes, so mistakes are reported before it.
       report.failIfRejected(submission.submit(request().setSkipImages(true).build()));
     }
     wanted.services.replaceAll((name, spec) ->
         images.withLogin(images.choose(wanted.source(name), spec, stored.service(name).map(Service::getSpec))));
+    if (!isDryRun) {
+      // Unused images are swept, so those that were present are checked again after a build.
+      (images.mayBuild() ? translation.uploads() : missing).forEach(upload -> upload.send(in));
+    }
     DeployStackRequest request = request().addAllUnbuilt(images.unbuilt()).addAllNotUploaded(images.notUploaded()).build();
     DeployStackResponse response = submission.submit(request);
     report.failIfRejected(response);
     in.warn(translation.warnings(stored, response));
-    if (in.on(StackCommands.DRY_RUN.name())) {
-      report.printPlan(request, response, stored);
+    if (isDryRun) {
+      report.printPlan(request, response, stored, missing);
     } else {
       report.printChanges(response);
       follow(response.getApplied());

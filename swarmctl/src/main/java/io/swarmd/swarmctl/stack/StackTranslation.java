@@ -39,6 +39,7 @@ final class StackTranslation {
   private final List<Problem> problems = new ArrayList<>();
   private final List<Problem> warnings = new ArrayList<>();
   private final Map<String, Problem> usedSeeds = new LinkedHashMap<>();
+  private final List<DirectoryUpload> uploads = new ArrayList<>();
   private final StackSpecs wanted;
 
   /** Needs no manager yet. */
@@ -86,6 +87,12 @@ final class StackTranslation {
     binds.translate();
     warnings.addAll(binds.warnings);
     usedSeeds.putAll(binds.usedSeeds);
+    uploads.addAll(binds.uploads.values());
+  }
+
+  /** The large directories that the services mount. */
+  List<DirectoryUpload> uploads() {
+    return uploads;
   }
 
   DeployStackRequest.Builder request() {

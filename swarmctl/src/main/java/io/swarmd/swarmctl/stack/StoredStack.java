@@ -16,10 +16,12 @@ import io.swarmd.api.v1.GetRightsResponse;
 import io.swarmd.compose.project.FileObject;
 import io.swarmd.compose.project.Project;
 import io.swarmd.model.feature.Need;
+import io.swarmd.model.files.Upload;
 import io.swarmd.model.placement.NodeRules;
 import io.swarmd.model.release.Release;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Pending;
+import io.swarmd.swarmctl.service.LeaderRelease;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -140,6 +142,11 @@ final class StoredStack {
 
   List<Node> managers() {
     return nodes.stream().filter(node -> node.getRole() == NodeRole.MANAGER).toList();
+  }
+
+  boolean takesLargeUploads() {
+    return LeaderRelease.isKnownToAll(managers(), Upload.SINCE) && nodes.stream()
+        .anyMatch(node -> NodeRules.unpacksDirectories(node) && Upload.SINCE.isKnownTo(node.getDescription()));
   }
 
   /** Why the cluster does not support packed directories. Users who cannot see nodes get the managers' error instead. */

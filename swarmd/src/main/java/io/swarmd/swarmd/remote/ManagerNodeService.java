@@ -1,18 +1,23 @@
 package io.swarmd.swarmd.remote;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Node;
 import io.swarmd.api.Service;
+import io.swarmd.api.v1.FileBlob;
 import io.swarmd.api.v1.IdentifyRequest;
 import io.swarmd.api.v1.IdentifyResponse;
 import io.swarmd.api.v1.ManagerNodeGrpc;
+import io.swarmd.api.v1.UploadDirectoryRequest;
+import io.swarmd.api.v1.UploadDirectoryResponse;
 import io.swarmd.api.v1.UploadImageRequest;
 import io.swarmd.api.v1.UploadImageResponse;
 import io.swarmd.api.v1.User;
+import io.swarmd.dockerapi.local.DirectoryImage;
 import io.swarmd.dockerapi.local.ImageLoader;
+import io.swarmd.model.files.Upload;
+import io.swarmd.model.files.UploadListing;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.store.Store;
@@ -22,11 +27,13 @@ import io.swarmd.store.access.StoredPolicy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.Pipe;
 import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,9 +64,59 @@ public final class ManagerNodeService extends ManagerNodeGrpc.ManagerNodeImplBas
 
   @Override
   public StreamObserver<UploadImageRequest> uploadImage(StreamObserver<UploadImageResponse> observer) {
-    // Without a handler, a response to a client that has left would throw.
-    ((ServerCallStreamObserver<?>) observer).setOnCancelHandler(() -> {});
-    return new Upload(CallingUser.current(), observer);
+    Optional<User> user = CallingUser.current();
+    return StreamedUpload.start(observer, UploadImageRequest::getData, upload -> {
+      String name = upload.next().getName();
+      check(name, user);
+      if (!images.has(name)) {
+        observer.onNext(UploadImageResponse.getDefaultInstance());
+        load(name, user, upload, saved -> images.load(name, saved));
+      }
+    });
+  }
+
+  @Override
+  public StreamObserver<UploadDirectoryRequest> uploadDirectory(StreamObserver<UploadDirectoryResponse> observer) {
+    Optional<User> user = CallingUser.current();
+    return StreamedUpload.start(observer, UploadDirectoryRequest::getData, upload -> {
+      String name = upload.next().getName();
+      check(name, user);
+      if (!Upload.isImage(name)) {
+        throw Status.INVALID_ARGUMENT.withDescription("name must be STACK-upload.HASH:VERSION").asRuntimeException();
+      }
+      if (images.has(name)) {
+        return;
+      }
+      observer.onNext(UploadDirectoryResponse.getDefaultInstance());
+      UploadListing listing = UploadListing.parse(upload.next().getListing(), name);
+      try (DirectoryImage image = new DirectoryImage(images, name, listing)) {
+        observer.onNext(UploadDirectoryResponse.newBuilder().setNeeded(positions(image.findMissing(), listing.blobs())).build());
+        load(name, user, upload, image::build);
+      }
+    });
+  }
+
+  private static ByteString positions(List<FileBlob> some, List<FileBlob> all) {
+    Set<FileBlob> wanted = Set.copyOf(some);
+    BitSet positions = new BitSet();
+    IntStream.range(0, all.size()).filter(at -> wanted.contains(all.get(at))).forEach(positions::set);
+    return ByteString.copyFrom(positions.toByteArray());
+  }
+
+  private interface Loader {
+    void load(InputStream data) throws IOException;
+  }
+
+  private static void load(String name, Optional<User> user, StreamedUpload<?> upload, Loader loader) {
+    try (InputStream data = new GZIPInputStream(upload.data(), BUFFER_BYTES)) {
+      loader.load(data);
+      upload.data().transferTo(OutputStream.nullOutputStream());
+      log.info("{} uploaded the image {}", user.map(User::getName).orElse("a client of the control socket"), name);
+    } catch (IOException | RuntimeException failed) {
+      Status status = failed instanceof IllegalArgumentException ? Status.INVALID_ARGUMENT : Status.ABORTED;
+      throw status.withDescription("the manager cannot load the image " + name + ": "
+          + Objects.requireNonNullElse(failed.getMessage(), "the archive is incomplete")).asRuntimeException();
+    }
   }
 
   private void check(String name, Optional<User> user) {
@@ -69,86 +126,6 @@ public final class ManagerNodeService extends ManagerNodeGrpc.ManagerNodeImplBas
         .filter(node -> !node.getEngine().getEngineVersion().isEmpty() && !NetworkCarrier.runsProcesses(node)).isPresent();
     if (!runsContainers) {
       throw Status.FAILED_PRECONDITION.withDescription("this manager runs no containers").asRuntimeException();
-    }
-  }
-
-  /** The call's thread writes to a pipe, and so makes the client wait while the Engine is slower. */
-  private final class Upload implements StreamObserver<UploadImageRequest> {
-
-    private final Optional<User> user;
-    private final StreamObserver<UploadImageResponse> client;
-    private boolean isNamed;
-    private OutputStream archive = OutputStream.nullOutputStream();
-
-    Upload(Optional<User> user, StreamObserver<UploadImageResponse> client) {
-      this.user = user;
-      this.client = client;
-    }
-
-    @Override
-    public void onNext(UploadImageRequest part) {
-      if (!isNamed) {
-        begin(part.getName());
-        return;
-      }
-      try {
-        part.getData().writeTo(archive);
-      } catch (IOException ended) {
-        // The loading thread reports why.
-      }
-    }
-
-    private void begin(String name) {
-      isNamed = true;
-      try {
-        check(name, user);
-        if (images.has(name)) {
-          client.onCompleted();
-          return;
-        }
-        Pipe pipe = Pipe.open();
-        archive = Channels.newOutputStream(pipe.sink());
-        client.onNext(UploadImageResponse.getDefaultInstance());
-        Thread.ofVirtual().name("image-upload").start(() -> load(name, Channels.newInputStream(pipe.source())));
-      } catch (StatusRuntimeException refused) {
-        client.onError(refused);
-      } catch (IOException failed) {
-        client.onError(Status.RESOURCE_EXHAUSTED.withDescription(failed.getMessage()).asRuntimeException());
-      }
-    }
-
-    private void load(String name, InputStream compressed) {
-      try (compressed; InputStream saved = new GZIPInputStream(compressed, BUFFER_BYTES)) {
-        images.load(name, saved);
-        compressed.transferTo(OutputStream.nullOutputStream());
-        log.info("{} uploaded the image {}", user.map(User::getName).orElse("a client of the control socket"), name);
-        client.onCompleted();
-      } catch (IOException | RuntimeException failed) {
-        Status status = failed instanceof IllegalArgumentException ? Status.INVALID_ARGUMENT : Status.ABORTED;
-        client.onError(status.withDescription("the manager cannot load the image " + name + ": "
-            + Objects.requireNonNullElse(failed.getMessage(), "the archive is incomplete")).asRuntimeException());
-      }
-    }
-
-    @Override
-    public void onCompleted() {
-      if (!isNamed) {
-        begin("");
-      }
-      endArchive();
-    }
-
-    @Override
-    public void onError(Throwable cancelled) {
-      endArchive();
-    }
-
-    private void endArchive() {
-      try {
-        archive.close();
-      } catch (IOException ended) {
-        // It is closed either way.
-      }
     }
   }
 }

@@ -46,6 +46,7 @@ final class DockerController implements TaskController {
   private final OwnerWatch owners;
   private final EngineContainer onEngine;
   private final TaskVolumes localVolumes;
+  private final UploadVolumes uploads;
   private final ContainerHealth health;
   private final ContainerReadings readings;
   private final ReentrantLock lock = new ReentrantLock();
@@ -78,6 +79,7 @@ final class DockerController implements TaskController {
     this.incoming = new IncomingVolumes(wanted.task(), context.moves());
     this.onEngine = new EngineContainer(wanted, context);
     this.localVolumes = new TaskVolumes(wanted, payloads, context);
+    this.uploads = new UploadVolumes(wanted.task(), context);
     this.health = new ContainerHealth(wanted, context, () -> over, text -> progress.accept(ReasonCode.NOT_HEALTHY_YET, text));
     this.readings = new ContainerReadings(wanted, context);
     context.networks().use(taskId(), wanted.networks());
@@ -107,6 +109,7 @@ final class DockerController implements TaskController {
   public void onProgress(BiConsumer<ReasonCode, String> listener) {
     progress = listener;
     pull.onProgress(text -> listener.accept(ReasonCode.OTHER, text));
+    uploads.onProgress(text -> listener.accept(ReasonCode.OTHER, text));
     incoming.onProgress(text -> listener.accept(ReasonCode.OTHER, text));
   }
 
@@ -138,6 +141,7 @@ final class DockerController implements TaskController {
   private void create() {
     created = Optional.of(new ContainerCreation(wanted, devices, payloads, volumes, context, pull).run());
     status = created.map(Container::status);
+    uploads.fill();
   }
 
   /** Creates the container of a task with shared namespaces, unless it has one for the current owners. */
@@ -243,6 +247,7 @@ final class DockerController implements TaskController {
       startedHere = true;
       context.plugin().ifPresent(plugin -> plugin.freePorts(wanted.task()));
       context.files().ifPresent(localVolumes::fill);
+      uploads.fill();
       context.preparedFor(wanted).ifPresent(networks -> networks.writeHostname(wanted.task(), container.hostname()));
       try {
         onEngine.start();
@@ -424,6 +429,7 @@ final class DockerController implements TaskController {
     exitWatch.cancel();
     over = true;
     pull.cancel();
+    uploads.cancel();
     incoming.cancel();
     return incoming.whileStopping(runLocked(() -> onEngine.findOwn().ifPresent(container -> {
       if (container.hasEnded()) {
@@ -513,6 +519,7 @@ final class DockerController implements TaskController {
     over = true;
     exitWatch.cancel();
     pull.cancel();
+    uploads.cancel();
     incoming.cancel();
   }
 }

@@ -20,6 +20,7 @@ import io.swarmd.api.v1.FindImageResponse;
 import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.api.v1.ImageSource;
 import io.swarmd.api.v1.WaitForImage;
+import io.swarmd.model.files.Upload;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.service.ServiceOption;
 import java.util.LinkedHashSet;
@@ -48,6 +49,8 @@ final class ImagePull {
   private final ImageReference image;
   private final List<AuthConfig> logins;
   private final String taskId;
+  /** Whether it is the image of an uploaded directory, whose name is derived from its content. */
+  private final boolean isUpload;
   /** Present if managers resolved the tag to an image of a node. */
   private final Optional<String> resolvedId;
   /** Whether the digest is what the registry had under the tag, and not one that a client wrote. */
@@ -77,12 +80,25 @@ final class ImagePull {
     this.image = wanted.image();
     this.logins = wanted.logins();
     this.taskId = wanted.task().getId();
+    this.isUpload = false;
     ContainerSpec container = wanted.task().getSpec().getContainer();
     this.resolvedId = ResolvedImages.id(container);
     this.isResolvedDigest = image.version().equals(container.getResolvedImage().getDigest());
     this.recent = context.recentImages();
     this.exchange = context.images()
         .filter(any -> !ServiceOption.REGISTRY_ONLY.isOn(wanted.task().getServiceAnnotations()));
+  }
+
+  ImagePull(String taskId, Upload upload, DockerExecutorContext context) {
+    this.engine = context.engine();
+    this.image = ImageReference.parse(upload.image());
+    this.logins = List.of();
+    this.taskId = taskId;
+    this.isUpload = true;
+    this.resolvedId = Optional.empty();
+    this.isResolvedDigest = false;
+    this.recent = context.recentImages();
+    this.exchange = context.images();
   }
 
   void onProgress(Consumer<String> listener) {
@@ -121,7 +137,7 @@ final class ImagePull {
   }
 
   private boolean isNotNeeded() {
-    return image.isId() || (image.isPinned() || RegistryLookup.OFFLINE_PREFERRED && resolvedId.isEmpty()) && isHere();
+    return image.isId() || (image.isPinned() || isUpload || RegistryLookup.OFFLINE_PREFERRED && resolvedId.isEmpty()) && isHere();
   }
 
   private boolean isHere() {
@@ -129,6 +145,9 @@ final class ImagePull {
   }
 
   private LocalImage pullOrUseLocal() {
+    if (isUpload) {
+      throw new TemporaryFailure("waiting for a manager to name a node with the uploaded directory");
+    }
     try {
       return pull();
     } catch (CancellationException | TemporaryFailure passing) {
@@ -226,7 +245,8 @@ final class ImagePull {
   }
 
   private Optional<FindImageResponse> ask(ImageExchange images, Set<String> failedNodes, Optional<PullFailure> registryError) {
-    FindImageRequest.Builder question = FindImageRequest.newBuilder().setTaskId(taskId).addAllFailedNodes(failedNodes);
+    FindImageRequest.Builder question = FindImageRequest.newBuilder().setTaskId(taskId).addAllFailedNodes(failedNodes)
+        .setUpload(isUpload ? image.text() : "");
     registryError.ifPresent(error -> question.setRegistryError(error.text()).setRegistryReason(error.kind().name()));
     // The leader may take some seconds to answer, and a task that is removed does not wait for it.
     CompletableFuture<Optional<FindImageResponse>> answer = CompletableFuture.supplyAsync(

@@ -5,6 +5,7 @@ import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.docker.request.TaskContainer;
 import io.swarmd.model.expansion.PayloadTemplates;
 import io.swarmd.model.files.PackedFiles;
+import io.swarmd.model.files.Upload;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ record TaskVolumes(TaskContainer wanted, PayloadTemplates payloads, DockerExecut
   void requireAll() {
     for (var mount : wanted.task().getSpec().getContainer().getMountsList()) {
       String name = mount.getSource();
-      if (mount.getType() == io.swarmd.api.Mount.Type.VOLUME && !name.isEmpty()
+      if (mount.getType() == io.swarmd.api.Mount.Type.VOLUME && !name.isEmpty() && Upload.of(mount).isEmpty()
           && EngineRefusal.ifFound(() -> inspectVolume(name)).isEmpty()) {
         throw new IllegalStateException("volume " + name + " no longer exists on this node");
       }

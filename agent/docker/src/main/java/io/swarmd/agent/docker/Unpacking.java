@@ -2,13 +2,16 @@ package io.swarmd.agent.docker;
 
 import io.swarmd.api.v1.PackedFile;
 import io.swarmd.model.files.PackedFiles;
+import io.swarmd.model.files.UploadListing;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -25,10 +28,34 @@ final class Unpacking {
   /** Replaces what is at the path. */
   static void write(PackedFile file, Path path) throws IOException {
     deleteTree(path);
-    create(file, path);
+    create(file, path, Optional.empty());
   }
 
-  private static void create(PackedFile file, Path path) throws IOException {
+  /**
+   * Fills an empty volume in one step, and durably. No container may run with it yet.
+   *
+   * @param blobs a directory with the contents that the listing names
+   * @param data the Engine's data directory for the volume
+   */
+  static void fillVolume(UploadListing listing, Path blobs, Path data) throws IOException {
+    Path unfinished = data.resolveSibling("swarmd-upload.unfinished");
+    deleteTree(unfinished);
+    create(listing.root(), unfinished, Optional.of(blobs));
+    try (Stream<Path> files = Files.walk(unfinished)) {
+      for (Path file : files.filter(each -> !Files.isSymbolicLink(each)).toList()) {
+        try (FileChannel written = FileChannel.open(file)) {
+          written.force(true);
+        }
+      }
+    }
+    Files.move(unfinished, data, StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  static boolean isEmpty(Path directory) throws IOException {
+    return list(directory, 1).isEmpty();
+  }
+
+  private static void create(PackedFile file, Path path, Optional<Path> blobs) throws IOException {
     if (file.hasLink()) {
       Files.createSymbolicLink(path, PackedFiles.path(file.getLink()));
       return;
@@ -36,8 +63,10 @@ final class Unpacking {
     if (file.hasFolder()) {
       Files.createDirectory(path, TaskFiles.OURS_ALONE);
       for (PackedFile inner : file.getFolder().getFilesList()) {
-        create(inner, path.resolve(PackedFiles.path(inner.getName())));
+        create(inner, path.resolve(PackedFiles.path(inner.getName())), blobs);
       }
+    } else if (file.hasBlob() && blobs.isPresent()) {
+      Files.copy(blobs.get().resolve(UploadListing.name(file.getBlob())), path);
     } else {
       Files.write(Files.createFile(path, TaskFiles.OURS_TO_WRITE), file.getContent().toByteArray(), StandardOpenOption.WRITE,
           StandardOpenOption.DSYNC);
@@ -59,7 +88,7 @@ final class Unpacking {
   static void populateVolume(PackedFile directory, Path data) throws IOException {
     Path first = data.resolveSibling(INITIAL_CONTENT);
     if (Files.notExists(first)) {
-      if (!list(data, 1).isEmpty()) {
+      if (!isEmpty(data)) {
         return;
       }
       Path unfinished = data.resolveSibling(INITIAL_CONTENT + ".unfinished");

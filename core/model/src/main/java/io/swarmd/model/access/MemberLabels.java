@@ -7,6 +7,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.container.SharedNamespace;
+import io.swarmd.model.files.Upload;
 import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.label.Label;
 import io.swarmd.model.label.Label.MemberAccess;
@@ -69,10 +70,11 @@ final class MemberLabels {
         : rejection(member, label.getKey(), label.getValue()));
   }
 
-  /** As {@link #ofOthers}, but members control whether tasks are pinned to a volume's home, and its backups. */
+  /** As {@link #ofOthers}, but members control whether tasks are pinned to a volume's home, its backups, and uploads. */
   static Optional<String> ofLocalVolume(Member member, Map<String, String> labels) {
     return Member.first(labels.entrySet(), label ->
-        label.getKey().equals(VolumeNames.LABEL) || BackupLabels.ALL.contains(label.getKey()) ? Optional.empty()
+        label.getKey().equals(VolumeNames.LABEL) || label.getKey().equals(Upload.LABEL)
+            || BackupLabels.ALL.contains(label.getKey()) ? Optional.empty()
             : rejection(member, label.getKey(), label.getValue()));
   }
 

@@ -19,6 +19,7 @@ import io.swarmd.model.access.Policy;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.files.Upload;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.label.Label;
@@ -137,6 +138,9 @@ public record Need(Release release, String feature) {
         && !BackupLabels.needsSeventhRelease(before.getPreviousSpec())) {
       return Optional.of(STACK_BACKUPS);
     }
+    if (hasUploads(spec) && !hasUploads(before.getSpec()) && !hasUploads(before.getPreviousSpec())) {
+      return Optional.of(new Need(Upload.SINCE, "an uploaded directory of service " + requested.getName()));
+    }
     if (hasNewRouteOptions(spec) && !hasNewRouteOptions(before.getSpec()) && !hasNewRouteOptions(before.getPreviousSpec())) {
       return Optional.of(new Need(Release.FIFTH, "an option in label " + Route.LABEL + " of service " + requested.getName()));
     }
@@ -150,6 +154,10 @@ public record Need(Release release, String feature) {
         .filter(need -> Release.FOURTH.isBefore(need.release()) || !addsBackups(before, spec))
         .or(() -> Optional.of(new Need(Release.FOURTH, "label " + BackupLabels.SCHEDULE + " of a volume of service "
             + requested.getName())).filter(_ -> addsBackups(before, spec)));
+  }
+
+  private static boolean hasUploads(ServiceSpec spec) {
+    return !Upload.in(spec.getTask().getContainer()).isEmpty();
   }
 
   private static boolean hasNewRouteOptions(ServiceSpec spec) {

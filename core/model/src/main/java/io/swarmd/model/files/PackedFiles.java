@@ -60,11 +60,15 @@ public final class PackedFiles {
    * @throws IllegalArgumentException if it is malformed or too large, or a name would lead out of its directory
    */
   public static PackedFile unpack(ByteString data) {
+    return unpack(data, MAX_FILES);
+  }
+
+  static PackedFile unpack(ByteString data, int maxFiles) {
     PackedFile file;
     try (InputStream gzip = new GZIPInputStream(data.newInput())) {
       byte[] bytes = gzip.readNBytes(MAX_BYTES + NAME_BYTES);
       require(gzip.read() < 0, "is too large");
-      require(count(CodedInputStream.newInstance(bytes), 0) <= MAX_FILES, "has more than " + MAX_FILES + " files");
+      require(count(CodedInputStream.newInstance(bytes), 0, maxFiles) <= maxFiles, "has more than " + maxFiles + " files");
       file = PackedFile.parseFrom(bytes);
     } catch (IOException malformed) {
       throw new IllegalArgumentException("its data is not a packed directory", malformed);
@@ -76,17 +80,17 @@ public final class PackedFiles {
   }
 
   /** Counts the files before they become objects: millions of empty ones fit into a few kilobytes. */
-  private static int count(CodedInputStream message, int depth) throws IOException {
+  private static int count(CodedInputStream message, int depth, int maxFiles) throws IOException {
     require(depth <= 2 * MAX_DEPTH + 1, "is nested too deeply");
     boolean isFile = depth % 2 == 0;
     int nested = isFile ? PackedFile.FOLDER_FIELD_NUMBER : PackedFolder.FILES_FIELD_NUMBER;
     int files = isFile ? 1 : 0;
     int fields = 0;
     for (int tag = message.readTag(); tag != 0; tag = message.readTag()) {
-      require(++fields <= (isFile ? PackedFile.getDescriptor().getFields().size() : MAX_FILES), "has too many files");
+      require(++fields <= (isFile ? PackedFile.getDescriptor().getFields().size() : maxFiles), "has too many files");
       if (WireFormat.getTagFieldNumber(tag) == nested) {
         int limit = message.pushLimit(message.readRawVarint32());
-        files += count(message, depth + 1);
+        files += count(message, depth + 1, maxFiles);
         message.popLimit(limit);
       } else {
         require(WireFormat.getTagWireType(tag) != WireFormat.WIRETYPE_START_GROUP && message.skipField(tag), "is malformed");

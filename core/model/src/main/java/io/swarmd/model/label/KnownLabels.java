@@ -21,6 +21,7 @@ import io.swarmd.model.container.SharedNamespace;
 import io.swarmd.model.engine.EngineApi;
 import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.files.PackedFiles;
+import io.swarmd.model.files.Upload;
 import io.swarmd.model.image.PruneRecord;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.label.Label.Target;
@@ -209,6 +210,8 @@ public final class KnownLabels {
 
       new Label(VolumeNames.LABEL, Target.VOLUME, SWITCH,
           "`false` gives a local volume no [home](../services/local-volumes.md): its tasks start on any node"),
+      new Label(Upload.LABEL, Target.VOLUME, SWITCH,
+          "nodes fill it with an [uploaded directory](compose-files/uploads.md); `swarmctl stack deploy` sets it"),
       new Label(BackupLabels.SCHEDULE, Target.VOLUME, "`0 3 * * *`",
           "[backs it up](../services/volume-backups.md) at these times"),
       new Label(BackupLabels.TO, Target.VOLUME, "`offsite`", "the target of its backups"),

@@ -16,6 +16,7 @@ import io.swarmd.model.engine.EngineNeed;
 import io.swarmd.model.engine.NewerOption;
 import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.files.PackedFiles;
+import io.swarmd.model.files.Upload;
 import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.node.DiskLabels;
 import io.swarmd.model.node.NetworkCarrier;
@@ -91,9 +92,7 @@ public enum NodeRules {
       case BLUE_GREEN -> when(labels.containsLabels(RolloutPolicy.UPDATE), () -> swarmd("blue-green updates"));
       case VOLUME_COPIES -> when(Sticky.of(labels) == Sticky.MOVE,
           () -> NodeRule.of("swarmd for " + Sticky.LABEL + "=move", "no swarmd that copies volumes", Sticky::copies));
-      // Others would mount the packed data as it is.
-      case DIRECTORIES -> when(labels.containsLabels(PackedFiles.LABEL), () -> NodeRule.of("swarmd for mounted directories",
-          "no swarmd with a Docker Engine", NodeRules::unpacksDirectories));
+      case DIRECTORIES -> forDirectories(task, labels);
       // A stock Docker Engine would mount files.
       case SECRET_VARIABLES -> when(labels.containsLabels(SecretVariables.LABEL), () -> swarmd("label " + SecretVariables.LABEL));
       // A stock Engine would start the command although no client can attach.
@@ -109,6 +108,16 @@ public enum NodeRules {
       case SETTINGS -> NodeRequirement.of(labels).map(need -> NodeRule.byCause(need.text(),
           "labels of the service not satisfied", node -> need.missingOn(node.getDescription()).orElse("")));
     };
+  }
+
+  /** Other nodes would mount the packed data as it is, or an empty volume. */
+  private static Optional<NodeRule> forDirectories(Task task, Annotations labels) {
+    if (!Upload.in(task.getSpec().getContainer()).isEmpty()) {
+      return Optional.of(NodeRule.of("swarmd for uploaded directories", "no current swarmd with a Docker Engine",
+          node -> unpacksDirectories(node) && Upload.SINCE.isKnownTo(node.getDescription())));
+    }
+    return when(labels.containsLabels(PackedFiles.LABEL),
+        () -> NodeRule.of("swarmd for mounted directories", "no swarmd with a Docker Engine", NodeRules::unpacksDirectories));
   }
 
   /** Whether the node does, once it runs a release that knows the label. */

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** What the leader knows about the copies of images (docs/reference/dispatch/images.md, 13.10). Thread-safe. */
 public final class ImageCopies implements SoleImages {
@@ -65,13 +66,13 @@ public final class ImageCopies implements SoleImages {
   }
 
   private Optional<SoleImage> sole(Service service, String nodeId, Predicate<Node> counts, StoreView view) {
-    return NeededImage.of(service.getSpec(), true).flatMap(image -> {
+    return NeededImage.all(service.getSpec(), true).flatMap(image -> {
       Copies copies = find(image.reference()).orElse(Copies.UNKNOWN);
       boolean mayBeHere = copies.holders().contains(nodeId) || (copies.next() == Copy.UNKNOWN && image.isBuilt()
           && view.get(Table.NODE, nodeId).filter(ImageCopies::servesImages).isPresent());
       boolean isElsewhere = copies.holders().stream().filter(id -> !id.equals(nodeId))
           .flatMap(id -> view.get(Table.NODE, id).stream()).anyMatch(counts);
-      return mayBeHere && !isElsewhere ? Optional.of(new SoleImage(service, image.name(), copies.next())) : Optional.empty();
-    });
+      return mayBeHere && !isElsewhere ? Stream.of(new SoleImage(service, image.name(), copies.next())) : Stream.empty();
+    }).findFirst();
   }
 }

@@ -4,6 +4,7 @@ import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.api.v1.StoredImage;
+import io.swarmd.model.files.Upload;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.image.ImageName;
 import io.swarmd.model.image.ResolvedImages;
@@ -64,7 +65,8 @@ public record UnneededImages(Set<ImageName> names, Set<String> digests, Set<Stri
   }
 
   public static Stream<String> references(ContainerSpec container) {
-    return Stream.of(container.getImage(), ResolvedImages.exactReference(container));
+    return Stream.concat(Stream.of(container.getImage(), ResolvedImages.exactReference(container)),
+        Upload.in(container).stream().map(Upload::image));
   }
 
   /**

@@ -44,7 +44,7 @@ final class ImageNeeds {
     this.view = view;
     this.copies = copies;
     BackupPolicy policy = BackupPolicies.read(view.get(Table.RESOURCE, BackupPolicies.ID));
-    view.all(Table.SERVICE).stream().flatMap(service -> NeededImage.of(service.getSpec(), true).stream()).forEach(image -> {
+    view.all(Table.SERVICE).stream().flatMap(service -> NeededImage.all(service.getSpec(), true)).forEach(image -> {
       needed.add(image.reference());
       if (BackupPolicies.planOf(policy, Stack.of(image.spec().getAnnotations())).isPresent()) {
         covered.putIfAbsent(image.reference(), image);

@@ -52,7 +52,7 @@ final class DataProtections {
   static List<DataProtection> ofImages(String stack, boolean isAdmin, StoreView view) {
     List<ImageBackup> backups = ImageBackupRecord.read(view.get(Table.RESOURCE, ImageBackupRecord.ID));
     return (stack.isEmpty() ? view.all(Table.SERVICE) : StoredStacks.services(view, stack)).stream()
-        .flatMap(service -> NeededImage.of(service.getSpec(), true).stream())
+        .flatMap(service -> NeededImage.all(service.getSpec(), true))
         .flatMap(image -> backups.stream().filter(backup -> backup.getImage().getReference().equals(image.reference()))
             .map(backup -> ofImage(backup, image, isAdmin)))
         .sorted(Comparator.comparing(DataProtection::getStack).thenComparing(DataProtection::getName))

@@ -64,7 +64,7 @@ public enum RequiredRole {
       MEMBER swarmd.v1.Audit ReadAudit
       ANYBODY swarmd.v1.Access GetRights
       ANY_ROLE swarmd.v1.ManagerNode Identify
-      MEMBER swarmd.v1.ManagerNode UploadImage
+      MEMBER swarmd.v1.ManagerNode UploadImage UploadDirectory
       MEMBER swarmd.v1.Stacks DeployStack UploadData ApplyStack RollBackStack DiffStack ExtendDeploy
       MEMBER swarmd.v1.DeployPreparation PrepareDeploy
       ANY_ROLE swarmd.v1.Stacks GetStackHistory

@@ -8,6 +8,7 @@ import io.swarmd.http.SinkOutputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
@@ -28,16 +29,32 @@ public record ImageLoader(LocalEngine engine) {
    * @throws IllegalArgumentException if that is not the archive of one image
    */
   public void load(String name, InputStream saved) throws IOException {
-    try (EngineExchange exchange = engine.connect().orElseThrow(() -> new IOException(engine.absence()))) {
-      exchange.ask("POST", "/images/load?quiet=1", HttpFields.build(LocalEngine.headers(0))
-          .put(HttpHeader.CONTENT_TYPE, "application/x-tar").put(HttpHeader.TRANSFER_ENCODING, "chunked"));
-      ImageArchive.copy(saved, name, new BufferedOutputStream(new SinkOutputStream(part -> send(exchange, part)), CHUNK_BYTES));
-      send(exchange, ByteBuffer.allocate(0));
-      checkResponse(exchange);
-    }
+    sendArchive("POST", "/images/load?quiet=1", archive -> ImageArchive.copy(saved, name, archive));
     if (!has(name)) {
       throw new IOException("the Engine does not have it after loading it");
     }
+  }
+
+  /** Writes a tar archive. */
+  interface ArchiveWriter {
+    void writeTo(OutputStream archive) throws IOException;
+  }
+
+  /** If the writer fails, the request stays incomplete, and the Engine discards it. */
+  void sendArchive(String method, String target, ArchiveWriter writer) throws IOException {
+    try (EngineExchange exchange = connect()) {
+      exchange.ask(method, target, HttpFields.build(LocalEngine.headers(0))
+          .put(HttpHeader.CONTENT_TYPE, "application/x-tar").put(HttpHeader.TRANSFER_ENCODING, "chunked"));
+      OutputStream archive = new BufferedOutputStream(new SinkOutputStream(part -> send(exchange, part)), CHUNK_BYTES);
+      writer.writeTo(archive);
+      archive.flush();
+      send(exchange, ByteBuffer.allocate(0));
+      checkResponse(exchange);
+    }
+  }
+
+  EngineExchange connect() throws IOException {
+    return engine.connect().orElseThrow(() -> new IOException(engine.absence()));
   }
 
   private static void send(EngineExchange exchange, ByteBuffer part) throws IOException {

@@ -48,7 +48,7 @@ final class RemoteSite implements AutoCloseable {
       """;
 
   final Folder folder = Folder.create();
-  private final Lan lan = new Lan(folder.path());
+  final Lan lan = new Lan(folder.path());
   private final Map<String, String> variables = new HashMap<>(Map.of("HOME", "/run/home", "SITE", folder.path().toString(),
       "PATH", "/run/bin:" + System.getenv("PATH"), "JAVA_HOME", System.getProperty("java.home")));
   final Machine laptop = machine("laptop");

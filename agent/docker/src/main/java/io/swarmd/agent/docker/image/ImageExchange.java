@@ -33,6 +33,9 @@ public final class ImageExchange implements AutoCloseable {
   /** Saving an image must not slow down the start of its task. */
   private static final Duration RETENTION_DELAY = Duration.ofSeconds(10);
   private static final Duration RETENTION_INTERVAL = Duration.ofMinutes(10);
+  /** Configurable, so that tests need not wait. */
+  private static final Duration UPLOAD_SWEEP_INTERVAL =
+      Duration.parse(System.getProperty("swarmd.uploads.sweep-period", "PT30M"));
 
   private final Engine engine;
   private final EngineImages images;
@@ -61,6 +64,9 @@ public final class ImageExchange implements AutoCloseable {
     sweeper.scheduleWithFixedDelay(this::sweep, SWEEP_INTERVAL.toSeconds(), SWEEP_INTERVAL.toSeconds(), TimeUnit.SECONDS);
     sweeper.scheduleWithFixedDelay(
         this::updateRetention, RETENTION_INTERVAL.toSeconds(), RETENTION_INTERVAL.toSeconds(), TimeUnit.SECONDS);
+    UploadSweep uploads = new UploadSweep(engine, images);
+    sweeper.scheduleWithFixedDelay(
+        () -> sweep(uploads), UPLOAD_SWEEP_INTERVAL.toSeconds(), UPLOAD_SWEEP_INTERVAL.toSeconds(), TimeUnit.SECONDS);
   }
 
   /** Reports that a task runs this local image, which a rollback may need again. */
@@ -85,6 +91,14 @@ public final class ImageExchange implements AutoCloseable {
       received.sweep();
     } catch (RuntimeException failure) {
       log.warn("unused blobs of images may be left: {}", failure.getMessage());
+    }
+  }
+
+  private void sweep(UploadSweep uploads) {
+    try {
+      uploads.run(cluster);
+    } catch (RuntimeException failure) {
+      log.warn("unused uploaded directories may be left: {}", failure.getMessage());
     }
   }
 
