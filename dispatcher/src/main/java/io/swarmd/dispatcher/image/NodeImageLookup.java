@@ -1,5 +1,6 @@
 package io.swarmd.dispatcher.image;
 
+import com.google.common.cache.CacheBuilder;
 import io.grpc.Status;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.Node;
@@ -58,7 +59,8 @@ public final class NodeImageLookup implements ImageLookup {
   private final ImageCalls nodes;
   private final Map<TimedOutRegistry, Long> timedOutAt = new ConcurrentHashMap<>();
   /** The content of a digest never changes. */
-  private final Map<String, DeclaredVolumes> volumesByDigest = new ConcurrentHashMap<>();
+  private final Map<String, DeclaredVolumes> volumesByDigest =
+      CacheBuilder.newBuilder().maximumSize(MAX_KNOWN_IMAGES).<String, DeclaredVolumes>build().asMap();
 
   private record TimedOutRegistry(String host, Duration timeout) {}
 
@@ -103,9 +105,6 @@ public final class NodeImageLookup implements ImageLookup {
   }
 
   private DeclaredVolumes remember(String image, DeclaredVolumes volumes) {
-    if (volumesByDigest.size() >= MAX_KNOWN_IMAGES) {
-      volumesByDigest.clear();
-    }
     if (volumes.isFound() && ImageName.of(image).hasDigest()) {
       volumesByDigest.put(image, volumes);
     }
