@@ -25,12 +25,14 @@ import io.swarmd.api.v1.GetRightsResponse;
 import io.swarmd.api.v1.PackedFile;
 import io.swarmd.api.v1.PackedFolder;
 import io.swarmd.model.files.PackedFiles;
+import io.swarmd.model.files.Upload;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.release.Release;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -278,13 +280,33 @@ class StackFilesTest {
     assertThat(line.err).contains("sends the file ./nginx.conf with the stack, so tasks cannot write it");
   }
 
-  @ParameterizedTest
-  @CsvSource({"1, 209715201, has more than 200 MiB", "20001, 0, 'has more than 20000 files, or 40 levels of directories'"})
-  void directoryPastTheLimitOfUploadsIsRejected(int files, long size, String reason) throws IOException {
+  private void addCurrentManager() {
     Node.Builder node = Node.newBuilder().setRole(NodeRole.MANAGER);
     node.getDescriptionBuilder().setCanManage(true).setRelease(Release.CURRENT.number()).getEngineBuilder()
         .putLabels(NetworkCarrier.EXECUTOR_LABEL, "docker");
     line.control.nodes.add(node.build());
+  }
+
+  @Test
+  void secretIsNotAddedToALargeUpload() throws IOException {
+    addCurrentManager();
+    ServiceSpec.Builder running = deploy("web: {image: nginx}").toBuilder();
+    running.getTaskBuilder().getContainerBuilder()
+        .addMounts(new Upload("shop", Upload.pathHash("site"), "0123456789ab").mountAt("/site"));
+    line.control.services.clear();
+    keep(running.build());
+    write("site/key", "rw-r--r--", "hush");
+    String[] command = command(web("./site:/site:ro"));
+    Files.writeString(directory.resolve("compose.yaml"), "secrets: {key: {file: site/key}}", StandardOpenOption.APPEND);
+
+    assertThat(line.run(command)).isEqualTo(255);
+    assertThat(line.err).contains("it is too large to be encrypted, and has the secret ./site/key; move that file out of it");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 209715201, has more than 200 MiB", "20001, 0, 'has more than 20000 files, or 40 levels of directories'"})
+  void directoryPastTheLimitOfUploadsIsRejected(int files, long size, String reason) throws IOException {
+    addCurrentManager();
     write("site/0", "rw-r--r--", "");
     for (int number = 0; number < files; number++) {
       try (RandomAccessFile file = new RandomAccessFile(directory.resolve("site/" + number).toFile(), "rw")) {

@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 record CopiedStack(Invocation in, StackCopy copy, List<ServiceSpec> originals, Set<String> restored) {
 
   static CopiedStack of(Invocation in, RestoreStackRequest request, RestoreStackResponse plan) {
-    List<ServiceSpec> specs = StackCommands.present(in, request.getStack()).stream().map(Service::getSpec)
+    List<ServiceSpec> specs = StackCommands.servicesOrFail(in, request.getStack()).stream().map(Service::getSpec)
         .filter(spec -> !OneOff.is(spec)).toList();
     return new CopiedStack(in, new StackCopy(request.getStack(), request.getCopyName()), specs,
         plan.getRestoresList().stream().map(restore -> restore.getRun().getSourceVolume()).collect(Collectors.toSet()));

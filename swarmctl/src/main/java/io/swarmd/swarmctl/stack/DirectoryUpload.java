@@ -6,6 +6,7 @@ import io.grpc.stub.BlockingClientCall;
 import io.swarmd.api.v1.FileBlob;
 import io.swarmd.api.v1.UploadDirectoryRequest;
 import io.swarmd.api.v1.UploadDirectoryResponse;
+import io.swarmd.http.Executables;
 import io.swarmd.model.files.Upload;
 import io.swarmd.model.files.UploadListing;
 import io.swarmd.model.resource.Amounts;
@@ -28,7 +29,7 @@ import java.util.Map;
  * @param path as the user wrote it
  * @param sources a file with each content
  */
-record DirectoryUpload(String path, Upload upload, UploadListing listing, Map<FileBlob, Path> sources) {
+record DirectoryUpload(String path, Upload upload, UploadListing listing, Map<FileBlob, Path> sources, boolean hasPrivateFiles) {
 
   /** @param relative its path below the project's directory */
   static DirectoryUpload read(String stack, String relative, Path directory) throws UnsendableException {
@@ -38,7 +39,9 @@ record DirectoryUpload(String path, Upload upload, UploadListing listing, Map<Fi
     if (listing.packed().size() > UploadListing.MAX_PACKED_BYTES) {
       throw new UnsendableException("has too many long names", UnsendableException.Cause.TOO_LARGE);
     }
-    return new DirectoryUpload("./" + relative, Upload.of(stack, relative, listing), listing, reader.sources);
+    // Windows has no modes, so all its files count as private.
+    boolean hasPrivateFiles = reader.isPrivate && !Executables.IS_WINDOWS;
+    return new DirectoryUpload("./" + relative, Upload.of(stack, relative, listing), listing, reader.sources, hasPrivateFiles);
   }
 
   /** Changes nothing, and fails if the manager could not take it. */

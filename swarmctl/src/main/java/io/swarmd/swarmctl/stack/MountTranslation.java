@@ -38,7 +38,7 @@ record MountTranslation(Project project, Service service, List<Problem> problems
     return mounts;
   }
 
-  /** @param other a service, with {@code :ro} or {@code :rw} behind it */
+  /** @param other a service, optionally followed by {@code :ro} or {@code :rw} */
   private List<Mount> mountsFrom(String other) {
     String[] parts = other.split(":");
     if (parts[0].equals("container")) {
@@ -64,7 +64,7 @@ record MountTranslation(Project project, Service service, List<Problem> problems
     Mount.Builder mount = Mount.newBuilder().setTarget(volume.target()).setReadonly(volume.readOnly());
     volume.consistency().ifPresent(word -> mount.setConsistency(Mount.Consistency.valueOf(word.toUpperCase(Locale.ROOT))));
     switch (volume.type()) {
-      case "volume" -> named(volume, mount.setType(Mount.Type.VOLUME));
+      case "volume" -> applyVolumeOptions(volume, mount.setType(Mount.Type.VOLUME));
       case "bind" -> bind(volume, mount.setType(Mount.Type.BIND).setSource(volume.source().orElse("")), at);
       case "npipe" -> mount.setType(Mount.Type.NPIPE).setSource(volume.source().orElse(""));
       case "tmpfs" -> {
@@ -103,7 +103,7 @@ record MountTranslation(Project project, Service service, List<Problem> problems
     });
   }
 
-  private void named(Storage.Mount volume, Mount.Builder mount) {
+  private void applyVolumeOptions(Storage.Mount volume, Mount.Builder mount) {
     if (volume.source().isEmpty()) {
       volume.volume().filter(options -> options.nocopy() || options.subpath().isPresent() || !options.labels().isEmpty())
           .ifPresent(options -> options(options, mount.getVolumeOptionsBuilder()));

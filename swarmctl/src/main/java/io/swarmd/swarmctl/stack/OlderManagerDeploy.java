@@ -75,8 +75,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Stands in for DeployStack while a manager is older than 0.7, or is Docker's. It makes one call for each object, so an
- * interruption leaves a part of the deploy. Before 0.6 there is no revision either, and it writes the services too.
+ * Stands in for DeployStack if the called manager or the leader is older than 0.7, or is Docker's. It makes one call for each
+ * object, so an interruption leaves a part of the deploy. While any manager is older than 0.6, it writes the services too.
  */
 final class OlderManagerDeploy {
 
@@ -158,7 +158,7 @@ final class OlderManagerDeploy {
     List<ServiceSpec> specs = DeployRequests.specs(request);
     PlanMountsRequest query = PlanMountsRequest.newBuilder().addAllServices(specs).setSkipImages(request.getSkipImages()).build();
     PlanMountsResponse plan = LocalVolumes.plan(() -> in.stackMounts().planMounts(query), () -> planMountsHere(specs));
-    response.addAllWarnings(plan.getWarningsList());
+    response.addAllWarnings(plan.getWarningsList()).setHasUnknownImages(plan.getHasUnknownImages());
     return DeployRequests.withMounts(specs, plan);
   }
 

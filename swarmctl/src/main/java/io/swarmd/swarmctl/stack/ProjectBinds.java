@@ -249,9 +249,7 @@ final class ProjectBinds {
     try {
       file = read(name, bind, bind.source(), false);
     } catch (UnsendableException unsent) {
-      // Nodes store an image unencrypted.
-      boolean hasSecret = secretFiles.stream().anyMatch(secret -> secret.startsWith(bind.source()));
-      if (unsent.reason != UnsendableException.Cause.TOO_LARGE || !Files.isDirectory(bind.source()) || hasSecret
+      if (unsent.reason != UnsendableException.Cause.TOO_LARGE || !Files.isDirectory(bind.source())
           || !stored.takesLargeUploads()) {
         throw unsent;
       }
@@ -266,8 +264,16 @@ final class ProjectBinds {
   }
 
   private void sendAsImage(Bind bind) throws UnsendableException {
+    Optional<Path> secret = secretFiles.stream().filter(file -> file.startsWith(bind.source())).min(Comparator.naturalOrder());
+    if (secret.isPresent()) {
+      throw new UnsendableException("is too large to be encrypted, and has the secret " + displayPath(secret.get()),
+          UnsendableException.Cause.HAS_SECRET);
+    }
     if (!uploads.containsKey(bind.source())) {
-      uploads.put(bind.source(), DirectoryUpload.read(project.name(), relative(bind.source()), bind.source()));
+      DirectoryUpload upload = DirectoryUpload.read(project.name(), relative(bind.source()), bind.source());
+      uploads.put(bind.source(), upload);
+      warnIf(upload.hasPrivateFiles(), bind, "uploads " + upload.path()
+          + ", which has files that not everybody may read: nodes store them unencrypted");
     }
     Mount mount = uploads.get(bind.source()).upload().mountAt(bind.mount().getTarget());
     change(bind, spec -> {
@@ -277,8 +283,11 @@ final class ProjectBinds {
   }
 
   private void reject(Bind bind, Path source, UnsendableException unsent) {
-    String advice = unsent.reason == UnsendableException.Cause.LINK_OUT ? "put a copy in its place"
-        : "put it into the image, or mount a volume";
+    String advice = switch (unsent.reason) {
+      case LINK_OUT -> "put a copy in its place";
+      case HAS_SECRET -> "move that file out of it";
+      case TOO_LARGE, NOT_PLAIN_FILES -> "put it into the image, or mount a volume";
+    };
     problems.add(
         problem(bind, "cannot send " + displayPath(source) + " with the stack: it " + unsent.getMessage() + "; " + advice));
   }

@@ -97,7 +97,7 @@ final class RevisionCommands {
     RollBackStackRequest request = RollBackStackRequest.newBuilder().setStack(stack).setOptions(RevisionProgress.options(in))
         .setRevision(in.given(TO.name()) ? number(in.text(TO.name())) : 0).build();
     // Fails at once if no manager is there.
-    List<Service> services = StackCommands.present(in, stack);
+    List<Service> services = StackCommands.servicesOrFail(in, stack);
     ApplyStackResponse response =
         RevisionProgress.retry(in, stack, () -> in.stacks().withDeadlineAfter(StackSubmission.TIMEOUT).rollBackStack(request));
     StackRevision plan = response.getRevision();

@@ -181,7 +181,7 @@ final class ServiceImages {
 
   /** Once for each registry, and one at a time, as a credential helper may prompt. */
   private synchronized Optional<String> login(Registry registry) {
-    return !in.on(StackCommands.LOGIN.name()) ? Optional.empty()
+    return !in.on(StackCommands.REGISTRY_AUTH.name()) ? Optional.empty()
         : logins.computeIfAbsent(registry.key(), _ -> DockerLogins.of(in::variable).find(registry));
   }
 

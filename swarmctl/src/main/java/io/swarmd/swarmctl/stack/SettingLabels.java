@@ -36,7 +36,7 @@ final class SettingLabels {
   private static final int MAX_SHARED_GPUS = 64;
 
   /**
-   * One row.
+   * Maps one Compose attribute to its label.
    *
    * @param value the text of the label; empty for none
    */
@@ -58,7 +58,7 @@ final class SettingLabels {
       new Row("pid", ContainerSetting.PID, service -> ownNamespace(service.isolation().pid())),
       new Row("userns_mode", ContainerSetting.USERNS_MODE, service -> service.isolation().usernsMode().orElse("")),
       new Row("uts", ContainerSetting.UTS, service -> service.isolation().uts().orElse("")),
-      // With a shared network, "none" isolates what an earlier release derives from the service, such as a one-off command.
+      // A shared network also gets "none". Earlier releases ignore the sharing, and then give a one-off command no network.
       new Row("network_mode", ContainerSetting.NETWORK_MODE, service -> service.networking().networkMode()
           .filter(mode -> mode.equals("none") || GroupLabels.isShared(mode)).isPresent() ? "none" : ""),
       new Row("cgroup", ContainerSetting.CGROUP, service -> service.isolation().cgroup().orElse("")),
@@ -111,7 +111,7 @@ final class SettingLabels {
         .ifPresent(other -> problems.add(project.problem("asks for " + String.join(", ", other)
             + ", but a cluster only supports the device capability gpu: use the service's devices attribute",
             "services", service.name(), "deploy", "resources", "reservations", "devices")));
-    labels.put(ContainerSetting.CREATE_HOST_PATH.label(), missingDirectories(project, service));
+    labels.put(ContainerSetting.CREATE_HOST_PATH.label(), createHostPathLabel(project, service));
     labels.values().removeIf(String::isEmpty);
     return labels;
   }
@@ -120,7 +120,7 @@ final class SettingLabels {
    * Nodes create the directories that {@code docker compose up} would create next to the file. Paths that exist here should have
    * content there too. Other directories are created with their homes, unless the file forbids it.
    */
-  private static String missingDirectories(Project project, Service service) {
+  private static String createHostPathLabel(Project project, Service service) {
     Stream<String> forbidden = service.storage().volumes().stream()
         .filter(mount -> mount.bind().filter(bind -> !bind.createHostPath()).isPresent())
         .filter(mount -> mount.source().filter(source -> !Path.of(source).startsWith(project.directory())).isPresent())

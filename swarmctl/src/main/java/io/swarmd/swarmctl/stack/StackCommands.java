@@ -57,7 +57,7 @@ public final class StackCommands {
       "from now on, keep the old version until the new one works, and restore it after a failure; the default for new stacks");
   static final Flag ACCEPT =
       Flag.toggle("--accept-changes", "for this deploy, accept new versions with other ports or responses than the old ones");
-  static final Flag LOGIN = Flag.toggle("--with-registry-auth", "send docker's registry credentials to nodes");
+  static final Flag REGISTRY_AUTH = Flag.toggle("--with-registry-auth", "send docker's registry credentials to nodes");
 
   static final Flag RESOLVE = Flag.text("--resolve-image", "always",
       "query registries to resolve image digests: always, changed (new image names only) or never")
@@ -95,7 +95,7 @@ public final class StackCommands {
     return Group.of("stack", "Stack management", () -> List.of(
         Command.of("ls", "List stacks", "", ArgumentRule.none("ls command takes no arguments"), STACKS.flags(),
             in -> STACKS.show(in, () -> stacks(in))).alias("list"),
-        LogCommands.ofStacks(StackCommands::present),
+        LogCommands.ofStacks(StackCommands::servicesOrFail),
         TaskHistory.command("stack", "stack", StackCommands::addTasks),
         Command.of("services", "List the services of a stack", "<stack>",
             ArgumentRule.one("stack missing", "services command takes exactly 1 argument"), SERVICES.flags(),
@@ -104,7 +104,7 @@ public final class StackCommands {
         Command.of("deploy", "Deploy or update a stack from Compose files", "<stack>",
             ArgumentRule.one("stack missing", "deploy command takes exactly 1 argument"),
             Flag.together(List.of(FILES, PROFILES, ENV_FILES, PRUNE, DRY_RUN, SEND_FILES, KEEP_DATA, VERIFY, ACCEPT, RESOLVE,
-                LOGIN), Progress.FLAGS, List.of(RevisionProgress.WAIT_STABLE, QUIET)),
+                REGISTRY_AUTH), Progress.FLAGS, List.of(RevisionProgress.WAIT_STABLE, QUIET)),
             in -> ComposeFiles.deploy(in))
             .alias("up"),
         StackBackupCommands.backup(), StackRestoreCommand.command(),
@@ -141,7 +141,7 @@ public final class StackCommands {
         .sorted(Comparator.comparing(service -> service.getSpec().getAnnotations().getName())).toList();
   }
 
-  static List<Service> present(Invocation in, String stack) {
+  static List<Service> servicesOrFail(Invocation in, String stack) {
     List<Service> services = stack.isEmpty() ? List.of() : services(in, stack);
     if (services.isEmpty()) {
       throw Lookup.unknown("stack", stack, () -> stacks(in).stream().map(StackRow::name).toList());
@@ -150,13 +150,13 @@ public final class StackCommands {
   }
 
   private static List<ServiceRow> rows(Invocation in) {
-    List<Service> services = present(in, in.argument());
+    List<Service> services = servicesOrFail(in, in.argument());
     Map<String, ServiceStatus> statuses = Statuses.of(in, services);
     return services.stream().map(service -> new ServiceRow(service,
         statuses.getOrDefault(service.getId(), ServiceStatus.getDefaultInstance()))).toList();
   }
 
   private static Set<String> addTasks(ListTasksRequest.Filters.Builder filters, Invocation in) {
-    return TaskHistory.select(filters, in.arguments().stream().flatMap(stack -> present(in, stack).stream()).toList());
+    return TaskHistory.select(filters, in.arguments().stream().flatMap(stack -> servicesOrFail(in, stack).stream()).toList());
   }
 }

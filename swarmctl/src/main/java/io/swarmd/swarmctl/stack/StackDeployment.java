@@ -7,12 +7,14 @@ import io.swarmd.api.v1.ApplyStackResponse;
 import io.swarmd.api.v1.DeployStackRequest;
 import io.swarmd.api.v1.DeployStackResponse;
 import io.swarmd.api.v1.PlanMountsRequest;
+import io.swarmd.api.v1.PlanMountsResponse;
 import io.swarmd.compose.project.Project;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.service.progress.Progress;
 import io.swarmd.swarmctl.service.progress.RevisionProgress;
 import io.swarmd.swarmctl.status.LossReport;
+import io.swarmd.swarmctl.volume.LocalVolumes;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -106,8 +108,8 @@ final class StackDeployment {
   private void warnOfPulledImages(DeployStackResponse response) {
     if (response.getHasUnknownImages()) {
       PlanMountsRequest request = PlanMountsRequest.newBuilder().addAllServices(wanted.services.values()).build();
-      in.warn(in.stackMounts().planMounts(request).getWarningsList().stream()
-          .filter(warning -> !response.getWarningsList().contains(warning)).toList());
+      in.warn(LocalVolumes.plan(() -> in.stackMounts().planMounts(request), PlanMountsResponse::getDefaultInstance)
+          .getWarningsList().stream().filter(warning -> !response.getWarningsList().contains(warning)).toList());
     }
   }
 }

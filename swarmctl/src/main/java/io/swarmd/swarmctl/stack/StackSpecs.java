@@ -148,10 +148,10 @@ final class StackSpecs {
           .setRange(pool.ipRange().orElse("")).setGateway(pool.gateway().orElse("")).putAllReserved(pool.auxAddresses())
           .setFamily(pool.subnet().orElse("").contains(":") ? IPAMConfig.AddressFamily.IPV6 : IPAMConfig.AddressFamily.IPV4));
     });
-    String fixed = ServiceTranslation.addresses(
+    String fixedAddresses = ServiceTranslation.addresses(
         project.services().values().stream().flatMap(service -> Stream.ofNullable(service.networking().networks().get(key))));
-    if (!fixed.isEmpty() && !network.labels().containsKey(FixedAddresses.RESERVED_LABEL)) {
-      spec.getAnnotationsBuilder().putLabels(FixedAddresses.RESERVED_LABEL, fixed);
+    if (!fixedAddresses.isEmpty() && !network.labels().containsKey(FixedAddresses.RESERVED_LABEL)) {
+      spec.getAnnotationsBuilder().putLabels(FixedAddresses.RESERVED_LABEL, fixedAddresses);
     }
     networks.putIfAbsent(name(network), spec.build());
     origins.putIfAbsent(List.of(NETWORK, name(network)), List.of("networks", key));
@@ -170,7 +170,7 @@ final class StackSpecs {
             kind, key));
       } else if (data.isEmpty()) {
         // An update without data would keep the old data.
-        problems.add(project.problem("is empty, but a cluster cannot store an empty " + kind + ": add at least a newline",
+        problems.add(project.problem("is empty, but a cluster cannot store empty " + kind + ": add at least a newline",
             kind, key));
       }
       return Optional.of(data);

@@ -68,7 +68,8 @@ final class StackSubmission {
     return new OlderManagerDeploy(in, stored, request).run();
   }
 
-  private DeployStackResponse exchange(DeployStackRequest request) {
+  private DeployStackResponse exchange(DeployStackRequest first) {
+    DeployStackRequest request = first;
     String stack = request.getApply().getStack();
     int uploads = 0;
     while (true) {
@@ -82,7 +83,10 @@ final class StackSubmission {
           throw new CommandException("managers keep losing the uploaded secrets and configs: try again when other deploys end");
         }
         upload(stack, response.getMissingDigestsList().stream().map(dataByDigest::get).toList());
-      } else if (response.getOutcome() != Outcome.PULLING) {
+      } else if (response.getOutcome() == Outcome.PULLING) {
+        in.warn(response.getWarningsList());
+        request = request.toBuilder().addAllFailedPulls(response.getFailedPullsList()).build();
+      } else {
         return response;
       }
     }

@@ -7,6 +7,8 @@ final class UnsendableException extends Exception {
 
   enum Cause {
     TOO_LARGE,
+    /** It would need an image, which nodes do not encrypt. */
+    HAS_SECRET,
     /** It is unreadable, or has a socket, pipe or device. */
     NOT_PLAIN_FILES,
     /** Unlike the others, this looks like a mistake, and not like data that a program keeps there. */

@@ -2,8 +2,10 @@ package io.swarmd.swarmd.remote;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.files.Upload;
 import io.swarmd.model.image.ImageName;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -31,10 +33,15 @@ final class UploadRules {
     }
     // The policy does not list the stacks of admins, whose names may begin like a team's.
     ImageName image = ImageName.of(name);
-    if (services.filter(service -> image.isOfRepository(ImageName.of(service.getTask().getContainer().getImage())))
+    if (services.filter(service -> images(service.getTask().getContainer()).map(ImageName::of).anyMatch(image::isOfRepository))
         .anyMatch(service -> !rights.owns(service.getAnnotations()))) {
       throw denied(name, "a service outside your teams uses that repository");
     }
+  }
+
+  /** A new version of an uploaded directory is built on its last one, and so would reveal its files. */
+  private static Stream<String> images(ContainerSpec container) {
+    return Stream.concat(Stream.of(container.getImage()), Upload.in(container).stream().map(Upload::image));
   }
 
   private static StatusRuntimeException denied(String name, String reason) {

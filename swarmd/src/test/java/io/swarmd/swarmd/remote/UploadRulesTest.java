@@ -1,6 +1,7 @@
 package io.swarmd.swarmd.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.grpc.Status;
@@ -10,7 +11,9 @@ import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.User;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.files.Upload;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -25,6 +28,16 @@ class UploadRulesTest {
     spec.getAnnotationsBuilder().setName(name);
     spec.getTaskBuilder().getContainerBuilder().setImage(image);
     return spec.build();
+  }
+
+  @Test
+  void membersCannotBuildOnTheUploadedDirectoryOfAnAdmin() {
+    Rights alice = POLICY.rightsOf(User.newBuilder().setWay(User.Way.CERTIFICATE).setName("alice").build());
+    ServiceSpec.Builder web = service("shop-admin_web", "nginx").toBuilder();
+    web.getTaskBuilder().getContainerBuilder().addMounts(new Upload("shop-admin", "0123abcd", "000000000000").mountAt("/data"));
+
+    assertThatThrownBy(() -> UploadRules.check("shop-admin-upload.0123abcd:111111111111", alice, Stream.of(web.build())))
+        .hasMessageContaining("a service outside your teams uses that repository");
   }
 
   @ParameterizedTest

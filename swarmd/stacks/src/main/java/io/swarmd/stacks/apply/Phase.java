@@ -5,7 +5,7 @@ import io.swarmd.stacks.revision.StackView;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Decides the steps of a revision while it is applied, or while it is undone. Its timers last as long as one leader. */
+/** Decides the steps of a revision while it is applied, or while it is undone. Its deadlines are in memory only. */
 interface Phase {
 
   /** The next transaction; empty while there is nothing to write. */

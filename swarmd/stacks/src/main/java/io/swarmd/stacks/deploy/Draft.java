@@ -79,11 +79,12 @@ final class Draft {
     }
     DeployMounts mounts = DeployMounts.plan(request, inFiles, query ->
         new MountPlanner(query, parts.images(), planner.managerId(), before.store(), rights).plan());
-    response.addAllPulledImages(mounts.pulledImages()).setHasUnknownImages(mounts.hasUnknownImages());
+    response.addAllPulledImages(mounts.pulledImages()).addAllFailedPulls(mounts.failedPulls())
+        .setHasUnknownImages(mounts.hasUnknownImages());
+    warnings.addAll(mounts.warnings());
     if (mounts.isPulling()) {
       return completedFuture(Outcome.PULLING);
     }
-    warnings.addAll(mounts.warnings());
     // The rules for data depend on the generated mounts.
     ServiceTrial trial = mounts.services().equals(inFiles) ? first : tryServices(mounts.services());
     response.addAllObjects(trial.results());

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Says what a deploy would do to each service, as {@code --dry-run} prints it. For one use. */
+/** Says what a deploy would do to each service, as {@code --dry-run} prints it. Call {@link #describe} only once. */
 final class ServiceChanges {
 
   private final StackView before;
@@ -83,10 +83,10 @@ final class ServiceChanges {
       restarted.add(name);
       return Optional.of(update + " and replace its tasks: " + changes);
     }
-    Optional<String> followed = restartedDependency(next.getSpec().getAnnotations());
-    if (runsTasks && followed.isPresent()) {
+    Optional<String> dependency = restartedDependency(next.getSpec().getAnnotations());
+    if (runsTasks && dependency.isPresent()) {
       restarted.add(name);
-      return Optional.of("Would restart service " + name + " after " + followed.get()
+      return Optional.of("Would restart service " + name + " after " + dependency.get()
           + (changes.isEmpty() ? "" : ": " + changes));
     }
     return changes.isEmpty() ? Optional.empty() : Optional.of(update + ": " + changes);

@@ -43,7 +43,7 @@ public final class UploadedData {
     evict();
   }
 
-  /** Tiny uploads still need an entry. */
+  /** At least 1 KiB, for the entry in the map. */
   private static long cost(Upload upload) {
     return Math.max(upload.data().size(), 1024);
   }

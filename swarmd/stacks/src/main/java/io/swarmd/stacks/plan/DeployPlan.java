@@ -75,7 +75,7 @@ final class DeployPlan {
   private final Map<String, DeployStep.Builder> steps = new LinkedHashMap<>();
   private final Map<String, Service> after = new LinkedHashMap<>();
   private final Set<String> warnings = new LinkedHashSet<>();
-  private final Methods methods;
+  private final UpdateMethods methods;
 
   /** Blocks while tags are resolved. */
   DeployPlan(Planner.Parts parts, StackView stored, Target target, RevisionContent author, String managerId,
@@ -103,7 +103,7 @@ final class DeployPlan {
     after.values().forEach(this::addAdvice);
     RevisionSize.check(stored);
     RevisionSize.check(new StackView(copy.unfiltered(), stored.name()));
-    methods = new Methods(before, new StackView(copy.unfiltered(), stored.name()), after, steps);
+    methods = new UpdateMethods(before, new StackView(copy.unfiltered(), stored.name()), after, steps);
   }
 
   private Optional<Boolean> verifiesByDefault() {

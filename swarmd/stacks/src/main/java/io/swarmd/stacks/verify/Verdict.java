@@ -2,7 +2,7 @@ package io.swarmd.stacks.verify;
 
 import io.swarmd.api.v1.DeployFailure;
 
-/** The state of one service of a deploy. */
+/** Whether one service of a deploy is ready, is waiting or has failed. */
 public sealed interface Verdict {
 
   record Ready() implements Verdict {}

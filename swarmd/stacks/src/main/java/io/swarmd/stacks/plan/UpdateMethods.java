@@ -28,8 +28,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Decides for each service of a deploy whether it is verified, against what, and whether its versions overlap. For one plan. */
-final class Methods {
+/**
+ * Decides for each service of a deploy whether it is verified, against what, and whether its versions overlap.
+ * Create one for each plan.
+ */
+final class UpdateMethods {
 
   private static final int MAX_DESCRIBED = 5;
 
@@ -41,7 +44,7 @@ final class Methods {
   private final Map<Service, CompletableFuture<Optional<Baseline>>> unlisted = new LinkedHashMap<>();
 
   /** @param services those that the deploy lists, as it would store them; all maps are by name */
-  Methods(StackView before, StackView after, Map<String, Service> services, Map<String, DeployStep.Builder> steps) {
+  UpdateMethods(StackView before, StackView after, Map<String, Service> services, Map<String, DeployStep.Builder> steps) {
     this.before = before;
     this.after = after;
     this.services = services;
@@ -50,20 +53,20 @@ final class Methods {
 
   /** Whether a verified deploy would verify any service. */
   boolean verifiesAny() {
-    return services.keySet().stream().anyMatch(name -> needsVerification(name) && ownRules(name).isEmpty());
+    return services.keySet().stream().anyMatch(name -> needsVerification(name) && reasonNotVerified(name).isEmpty());
   }
 
   /** Asks nodes what the running versions serve: those that are replaced, and those through which clients reach them. */
   CompletableFuture<Void> askNodes(Baselines nodes, StackRevision superseded) {
     boolean verifiesAny = verifiesAny();
     for (String name : services.keySet()) {
-      if (needsVerification(name) || (verifiesAny && before.service(name).isPresent() && isEntry(traits(name)))) {
+      if (needsVerification(name) || (verifiesAny && before.service(name).isPresent() && isEntryPoint(traits(name)))) {
         baselines.put(name, baseline(name, nodes, superseded));
       }
     }
     for (Service service : before.services()) {
       boolean isListed = steps.containsKey(Specs.name(service.getSpec()));
-      if (verifiesAny && !isListed && isEntry(new ServiceTraits(service, before.store()))) {
+      if (verifiesAny && !isListed && isEntryPoint(new ServiceTraits(service, before.store()))) {
         unlisted.put(service, nodes.of(new ServiceTasks(service, before.store()), service.getSpec()));
       }
     }
@@ -83,7 +86,7 @@ final class Methods {
     return new ServiceTraits(services.get(name), after.store());
   }
 
-  private Optional<String> ownRules(String name) {
+  private Optional<String> reasonNotVerified(String name) {
     return Overlap.ownRules(traits(name), services.values());
   }
 
@@ -97,7 +100,7 @@ final class Methods {
         || !traits(name).declaredPorts().containsAll(new ServiceTraits(old, before.store()).declaredPorts())).isPresent();
   }
 
-  private static boolean isEntry(ServiceTraits service) {
+  private static boolean isEntryPoint(ServiceTraits service) {
     return isServer(service.spec()) && !DeployLabels.optsOut(service.spec()) && !service.declaredPorts().isEmpty();
   }
 
@@ -116,7 +119,7 @@ final class Methods {
   /** The tasks of a superseded deploy may be broken, so its baseline still counts. */
   private CompletableFuture<Optional<Baseline>> baseline(String name, Baselines nodes, StackRevision superseded) {
     Optional<Baseline> known = StackRecord.step(superseded, name).filter(DeployStep::hasBaseline).map(DeployStep::getBaseline);
-    if (known.isPresent() || (needsVerification(name) && ownRules(name).isPresent())) {
+    if (known.isPresent() || (needsVerification(name) && reasonNotVerified(name).isPresent())) {
       return CompletableFuture.completedFuture(known);
     }
     return nodes.of(new ServiceTasks(predecessor(name).orElseThrow(), before.store()), services.get(name).getSpec());
@@ -129,8 +132,8 @@ final class Methods {
       DeployStep.Builder step = steps.get(name);
       if (!needsVerification(name)) {
         baseline.join().ifPresent(step::setBaseline);
-      } else if (ownRules(name).isPresent()) {
-        step.setNoOverlapReason(ownRules(name).orElseThrow());
+      } else if (reasonNotVerified(name).isPresent()) {
+        step.setNoOverlapReason(reasonNotVerified(name).orElseThrow());
       } else {
         verify(step, baseline.join(), overlap);
         step.addAllChecks(describeChecks(step, tolerance));
@@ -143,7 +146,7 @@ final class Methods {
     ServiceTraits next = traits(step.getName());
     step.setVerified(true);
     if (isRenamed(step.getName())) {
-      baseline.map(Methods::declaredPart).ifPresent(step::setBaseline);
+      baseline.map(UpdateMethods::declaredPart).ifPresent(step::setBaseline);
       if (Specs.sharePort(old.getSpec(), next.spec()) || Specs.shareData(old.getSpec(), next.spec())) {
         step.setNoOverlapReason("it takes over the published port or the data of " + Specs.name(old.getSpec()));
       }
