@@ -31,6 +31,7 @@ import io.swarmd.store.image.ImageCopies;
 import io.swarmd.store.image.ImageCopies.Copies;
 import io.swarmd.store.image.NeededImage;
 import io.swarmd.store.image.SoleImages.Copy;
+import io.swarmd.store.image.UnneededImages;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -184,6 +185,7 @@ public final class ImageReplication extends Reconciler<String> {
   public boolean isWokenBy(Change<?> change, StoreView after) {
     Object old = change instanceof Change.Updated<?> updated ? updated.old() : change;
     return switch (change.object()) {
+      case Task task when hasNewObstacle(task, old) -> true;
       case Task task -> hasImage(task) && !(old instanceof Task before && hasImage(before))
           && after.get(Table.NODE, task.getNodeId()).filter(ImageCopies::servesImages).isPresent()
           && copies.find(reference(task)).filter(known -> !known.isSafe() && !known.holders().contains(task.getNodeId()))
@@ -194,6 +196,13 @@ public final class ImageReplication extends Reconciler<String> {
       case Secret secret -> secret.getId().startsWith(StackRecord.CONTENT_PREFIX);
       default -> Teams.changesPolicy(change);
     };
+  }
+
+  /** It may wait for an image that users have removed from the nodes which had it. */
+  private static boolean hasNewObstacle(Task task, Object old) {
+    String error = task.getStatus().getErr();
+    return task.getStatus().getState() == TaskState.PREPARING && !error.isEmpty()
+        && !(old instanceof Task before && before.getStatus().getErr().equals(error));
   }
 
   private static boolean hasImage(Task task) {
@@ -223,6 +232,8 @@ public final class ImageReplication extends Reconciler<String> {
     }
     String id = change.id();
     switch (change.object()) {
+      case Task task when !hasImage(task) -> UnneededImages.references(task.getSpec().getContainer()).map(images::get)
+          .filter(image -> image != null && !image.isInRegistry()).forEach(image -> forgetHolders(image, now));
       case Task task -> Optional.ofNullable(images.get(reference(task))).ifPresent(image -> {
         image.queried.remove(task.getNodeId());
         image.retryAt = now;
@@ -235,6 +246,17 @@ public final class ImageReplication extends Reconciler<String> {
           .skipping(() -> RevisionContents.read(after.get(Table.SECRET, id))).stream()
           .flatMap(content -> content.getServicesList().stream()).flatMap(service -> NeededImage.all(service.getSpec(), false)));
       default -> images.keySet().forEach(this::enqueue);
+    }
+  }
+
+  /** The nodes are queried again, so that a lost image is copied or restored from its backup. */
+  private void forgetHolders(Image image, Instant now) {
+    if (!image.holders.isEmpty() && !image.query.isRunning() && !image.transfer.isRunning()) {
+      image.holders.clear();
+      image.queried.clear();
+      image.failures = 0;
+      image.retryAt = now;
+      enqueueAt(image.reference, now.plus(DEBOUNCE));
     }
   }
 

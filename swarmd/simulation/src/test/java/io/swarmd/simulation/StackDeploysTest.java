@@ -332,7 +332,8 @@ class StackDeploysTest {
     ServiceSpec.Builder foreign = worker(1);
     foreign.getAnnotationsBuilder().putLabels(Stack.LABEL, "other");
     ServiceSpec.Builder huge = worker(1);
-    huge.getTaskBuilder().getContainerBuilder().addEnv("A=" + "a".repeat(600_000));
+    List.of("A", "B", "C", "D", "E", "F")
+        .forEach(name -> huge.getTaskBuilder().getContainerBuilder().addEnv(name + "=" + "a".repeat(100_000)));
 
     assertThatThrownBy(() -> shop.deploy(web(1, Program.GOOD), foreign)).hasMessageContaining("services: shop_worker");
     assertThatThrownBy(() -> shop.deploy(worker(1), worker(2))).hasMessageContaining("listed once");

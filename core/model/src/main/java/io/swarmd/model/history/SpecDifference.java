@@ -14,6 +14,7 @@ import io.swarmd.api.NetworkAttachmentConfig;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.SecretReference;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.files.Upload;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.time.WireTime;
 import java.util.List;
@@ -164,6 +165,9 @@ public record SpecDifference(String field, String before, String after, boolean 
     }
 
     private String line(Message part) {
+      if (part instanceof Mount mount && Upload.of(mount).isPresent()) {
+        return "uploaded directory, version " + Upload.of(mount).get().version();
+      }
       return of(part).entrySet().stream().map(field -> field.getKey() + " " + field.getValue().value)
           .collect(Collectors.joining(", "));
     }

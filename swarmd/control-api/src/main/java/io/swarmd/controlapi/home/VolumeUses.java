@@ -9,6 +9,7 @@ import io.swarmd.api.TaskStatus;
 import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.model.constraint.Constraint;
+import io.swarmd.model.files.Upload;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.service.ServiceMode;
@@ -128,6 +129,9 @@ public final class VolumeUses {
     services(name).forEach(service -> volume.addUsersBuilder().setServiceId(service.getId())
         .setServiceName(service.getSpec().getAnnotations().getName()).addAllNodeIds(nodesOf(service, name)));
     Optional<VolumeHome> home = Homes.named(name, view);
+    if (home.isEmpty() && Upload.isVolume(name)) {
+      return volume.setState("copy of an uploaded directory");
+    }
     if (home.isEmpty()) {
       return volume.setState(slots.containsKey(name) ? "kept by a sticky slot" : "no home");
     }

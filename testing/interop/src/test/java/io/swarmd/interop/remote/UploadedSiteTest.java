@@ -107,6 +107,25 @@ class UploadedSiteTest {
         assertThat(site.run(node, "docker image ls; docker volume ls; docker ps -a").orFail()).doesNotContain("upload")));
   }
 
+  @Test
+  void directoryThatWasPrunedOnAllNodesReturnsFromItsBackup() {
+    Tools.need("restic");
+    onLaptop("rm -r site/p[3-9]* site/p1[0-9] site/p20; REPLICAS=1 " + DEPLOY);
+    onLaptop("mkdir $SITE/attic; swarmctl backup target add attic node:m1:$SITE/attic; swarmctl backup enable");
+    await("its backup").atMost(Duration.ofMinutes(3))
+        .until(() -> onLaptop("swarmctl backup ls").matches("(?s).*blog-upload\\S+ +image +attic +\\w.*"));
+    assertThat(onLaptop("swarmctl volume ls")).contains("copy of an uploaded directory");
+
+    onLaptop("swarmctl service scale --wait blog_web=0");
+    nodes.forEach(node -> site.awaitSuccess(node, """
+        docker container prune --force
+        docker image ls --format '{{.Repository}}:{{.Tag}}' | grep upload | xargs -r docker image rm
+        docker volume ls --quiet | grep upload | xargs -r docker volume rm"""));
+
+    onLaptop("swarmctl service scale --wait --timeout 150s blog_web=1");
+    assertServes(localChecksum(), 1);
+  }
+
   private void onlyTheChangedFileTravels() {
     long sent = counter(site.laptop, 10);
     long received = counter(nodes.getLast(), 2);
