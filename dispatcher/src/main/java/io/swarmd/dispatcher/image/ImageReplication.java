@@ -185,7 +185,7 @@ public final class ImageReplication extends Reconciler<String> {
   public boolean isWokenBy(Change<?> change, StoreView after) {
     Object old = change instanceof Change.Updated<?> updated ? updated.old() : change;
     return switch (change.object()) {
-      case Task task when hasNewObstacle(task, old) -> true;
+      case Task _ when ImageCopies.mayHaveMissedAnImage(change) -> true;
       case Task task -> hasImage(task) && !(old instanceof Task before && hasImage(before))
           && after.get(Table.NODE, task.getNodeId()).filter(ImageCopies::servesImages).isPresent()
           && copies.find(reference(task)).filter(known -> !known.isSafe() && !known.holders().contains(task.getNodeId()))
@@ -196,13 +196,6 @@ public final class ImageReplication extends Reconciler<String> {
       case Secret secret -> secret.getId().startsWith(StackRecord.CONTENT_PREFIX);
       default -> Teams.changesPolicy(change);
     };
-  }
-
-  /** It may wait for an image that users have removed from the nodes which had it. */
-  private static boolean hasNewObstacle(Task task, Object old) {
-    String error = task.getStatus().getErr();
-    return task.getStatus().getState() == TaskState.PREPARING && !error.isEmpty()
-        && !(old instanceof Task before && before.getStatus().getErr().equals(error));
   }
 
   private static boolean hasImage(Task task) {
@@ -257,6 +250,7 @@ public final class ImageReplication extends Reconciler<String> {
       image.failures = 0;
       image.retryAt = now;
       enqueueAt(image.reference, now.plus(DEBOUNCE));
+      publish(image, Copy.UNKNOWN);
     }
   }
 

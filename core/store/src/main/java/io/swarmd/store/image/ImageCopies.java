@@ -2,10 +2,13 @@ package io.swarmd.store.image;
 
 import io.swarmd.api.Node;
 import io.swarmd.api.Service;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.model.node.Evacuations;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.release.Release;
+import io.swarmd.store.Change;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.Comparator;
@@ -47,6 +50,16 @@ public final class ImageCopies implements SoleImages {
   public static boolean servesImages(Node node) {
     return node.getDescription().getEngine().getLabelsOrDefault(NetworkCarrier.EXECUTOR_LABEL, "").equals("docker")
         && !NodeFitness.down(node) && !Release.THIRD.isUnknownTo(node.getDescription());
+  }
+
+  /** Whether a task has begun to wait while it is prepared. Users may have removed its image from the nodes that had it. */
+  public static boolean mayHaveMissedAnImage(Change<?> change) {
+    if (!(change instanceof Change.Updated<?> updated && updated.object() instanceof Task task)) {
+      return false;
+    }
+    String error = task.getStatus().getErr();
+    return task.getStatus().getState() == TaskState.PREPARING && !error.isEmpty()
+        && !error.equals(((Task) updated.old()).getStatus().getErr());
   }
 
   /** Whether a copy on the node counts. A drained node may be switched off at any time. */

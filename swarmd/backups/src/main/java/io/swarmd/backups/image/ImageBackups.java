@@ -3,6 +3,7 @@ package io.swarmd.backups.image;
 import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
+import io.swarmd.api.Task;
 import io.swarmd.api.v1.ImageBackup;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.api.v1.VolumeRun.Step;
@@ -13,7 +14,6 @@ import io.swarmd.backups.volume.BackupNodes;
 import io.swarmd.model.backup.BackupPolicies;
 import io.swarmd.model.backup.ImageBackupRecord;
 import io.swarmd.model.backup.TargetSecrets;
-import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Change;
@@ -28,6 +28,7 @@ import io.swarmd.store.control.CallPolicy;
 import io.swarmd.store.control.CallResult;
 import io.swarmd.store.control.Reconciler;
 import io.swarmd.store.image.ImageCopies;
+import io.swarmd.store.image.UnneededImages;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -79,7 +80,8 @@ public final class ImageBackups extends Reconciler<String> {
 
   @Override
   public Interest interest() {
-    return Interest.in(Table.SERVICE, Table.RESOURCE, Table.SECRET, Table.NODE).lookingUp(Table.EXTENSION, Table.CLUSTER);
+    return Interest.in(Table.SERVICE, Table.RESOURCE, Table.SECRET, Table.NODE, Table.TASK)
+        .lookingUp(Table.EXTENSION, Table.CLUSTER);
   }
 
   @Override
@@ -87,9 +89,12 @@ public final class ImageBackups extends Reconciler<String> {
     if (change.id().equals(BackupPolicies.ID) || change.id().equals(KEY)) {
       return true;
     }
+    if (change.object() instanceof Task) {
+      return ImageCopies.mayHaveMissedAnImage(change) && isInUse(after);
+    }
     Object old = change instanceof Change.Updated<?> updated ? updated.old() : change;
     return isInUse(after) && switch (change.object()) {
-      case Service service -> !(old instanceof Service before && reference(before).equals(reference(service)));
+      case Service service -> !(old instanceof Service before && references(before).equals(references(service)));
       case Node node -> !(old instanceof Node before && isAble(before) == isAble(node));
       default -> TargetSecrets.is(change.object()) || Teams.changesPolicy(change);
     };
@@ -99,8 +104,8 @@ public final class ImageBackups extends Reconciler<String> {
     return view.get(Table.RESOURCE, BackupPolicies.ID).isPresent() || view.get(Table.RESOURCE, KEY).isPresent();
   }
 
-  private static String reference(Service service) {
-    return ResolvedImages.exactReference(service.getSpec().getTask().getContainer());
+  private static List<String> references(Service service) {
+    return UnneededImages.references(service.getSpec().getTask().getContainer()).toList();
   }
 
   private static Optional<String> obstacle(Node node) {

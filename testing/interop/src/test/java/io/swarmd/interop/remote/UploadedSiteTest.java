@@ -112,8 +112,9 @@ class UploadedSiteTest {
     Tools.need("restic");
     onLaptop("rm -r site/p[3-9]* site/p1[0-9] site/p20; REPLICAS=1 " + DEPLOY);
     onLaptop("mkdir $SITE/attic; swarmctl backup target add attic node:m1:$SITE/attic; swarmctl backup enable");
-    await("its backup").atMost(Duration.ofMinutes(3))
-        .until(() -> onLaptop("swarmctl backup ls").matches("(?s).*blog-upload\\S+ +image +attic +\\w.*"));
+    awaitBackup();
+    onLaptop("echo two > site/p1/index.html; REPLICAS=1 " + DEPLOY);
+    awaitBackup();
     assertThat(onLaptop("swarmctl volume ls")).contains("copy of an uploaded directory");
 
     onLaptop("swarmctl service scale --wait blog_web=0");
@@ -124,6 +125,12 @@ class UploadedSiteTest {
 
     onLaptop("swarmctl service scale --wait --timeout 150s blog_web=1");
     assertServes(localChecksum(), 1);
+  }
+
+  /** Only the current version is listed. */
+  private void awaitBackup() {
+    await("its backup").atMost(Duration.ofMinutes(3))
+        .until(() -> onLaptop("swarmctl backup ls").matches("(?s).*blog-upload\\S+ +image +attic +\\w.*"));
   }
 
   private void onlyTheChangedFileTravels() {
