@@ -75,7 +75,7 @@ class LayeringTest {
   /** The two classes of swarmctl read errors of calls to older managers, which are no statuses. */
   @ArchTest static final ArchRule onlyTheAdapterSearchesStatusesForPhrases =
       noClasses().that()
-          .haveNameNotMatching(".*\\.(reason\\.(LegacyStatuses|ReasonCode)|swarmctl\\..*(DeployCheck|LocalVolumes))")
+          .haveNameNotMatching(".*\\.(reason\\.(LegacyStatuses|ReasonCode)|swarmctl\\..*(OlderManagerDeploy|LocalVolumes))")
           .should().accessTargetWhere(JavaAccess.Predicates.targetOwner(JavaClass.Predicates.simpleName("ReasonCode"))
               .and(JavaAccess.Predicates.target(nameMatching("isIn"))))
           .because("code branches on TaskReason, UpdateReason and RunningMessage, so that messages can change");

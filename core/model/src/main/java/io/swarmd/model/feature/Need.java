@@ -54,6 +54,7 @@ public record Need(Release release, String feature) {
   public static final Need VOLUME_HOMES = new Need(Release.FOURTH, "a home for a volume");
 
   public static final Need STACK_REVISIONS = new Need(Release.SIXTH, "a revision of a stack");
+  public static final Need LARGE_REVISIONS = new Need(Release.SEVENTH, "a stack with more than 512 KiB of specs");
   public static final Need WEBHOOK = new Need(Release.FOURTH, "a webhook");
 
   /** No write needs it: these backups are automatic, and older managers can store their record and key, so they may join. */

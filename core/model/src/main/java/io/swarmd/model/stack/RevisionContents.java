@@ -3,8 +3,6 @@ package io.swarmd.model.stack;
 import com.google.protobuf.ByteString;
 import io.swarmd.api.Secret;
 import io.swarmd.api.v1.RevisionContent;
-import io.swarmd.model.feature.Need;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.secret.InternalSecrets;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,7 +17,6 @@ public final class RevisionContents {
 
   /** A Raft entry must hold two revisions and the history, or two versions of a service. */
   public static final int MAX_BYTES = 512 << 10;
-  public static final Need COMPRESSION = new Need(Release.SEVENTH, "a stack with more than 512 KiB of specs");
 
   private RevisionContents() {}
 

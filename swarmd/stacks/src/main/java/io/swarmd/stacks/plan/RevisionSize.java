@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.v1.RevisionContent;
 import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.model.feature.Need;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.stack.RevisionContents;
@@ -23,7 +24,7 @@ final class RevisionSize {
     });
     RevisionContent stored = RevisionContents.toStored(content.build());
     if (!stored.getCompressedServices().isEmpty()) {
-      UpgradeGate.rejection(stack.store(), RevisionContents.COMPRESSION).ifPresent(why -> {
+      UpgradeGate.rejection(stack.store(), Need.LARGE_REVISIONS).ifPresent(why -> {
         throw tooLarge(why);
       });
       requireAtMostLimit(RevisionContents.size(stored), "even compressed, the specs of stack " + stack.name() + " have");

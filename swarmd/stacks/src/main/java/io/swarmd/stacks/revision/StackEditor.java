@@ -13,6 +13,7 @@ import io.swarmd.api.v1.StackRevision;
 import io.swarmd.api.v1.StackRevision.State;
 import io.swarmd.controlapi.service.Versions;
 import io.swarmd.model.drift.SlotVersions;
+import io.swarmd.model.feature.Need;
 import io.swarmd.model.reason.UpdateReason;
 import io.swarmd.model.record.InternalResources;
 import io.swarmd.model.secret.InternalSecrets;
@@ -88,7 +89,7 @@ public final class StackEditor {
     if (!content.equals(view.content(number))) {
       RevisionContent stored = RevisionContents.toStored(content);
       if (!stored.getCompressedServices().isEmpty()) {
-        UpgradeGate.use(tx, RevisionContents.COMPRESSION);
+        UpgradeGate.use(tx, Need.LARGE_REVISIONS);
       }
       Records.put(tx, Table.SECRET, InternalSecrets.with(id, stored, tx.get(Table.SECRET, id)));
     }
