@@ -89,6 +89,7 @@ class SlowNodeSoakTest {
     deployWithDocker(0);
     swarm.awaitResponse(port, "v0");
     node.machine().daemon(swarm.file("registry.log"), List.of("python3", swarm.file("versions.py").toString(), "registry"));
+    await().atMost(Swarm.PATIENCE).until(() -> node.machine().run("bash", "-c", ": < /dev/tcp/127.0.0.1/5000").exitCode() == 0);
 
     int version = 1;
     while (!deployWithDocker(version).matches("(?s).*service shop_web.*service shop_migrate.*")) {
