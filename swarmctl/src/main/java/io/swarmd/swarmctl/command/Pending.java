@@ -1,14 +1,11 @@
 package io.swarmd.swarmctl.command;
 
 import com.google.common.base.Throwables;
-import java.util.Collection;
-import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** A call that runs in the background, so that independent calls to a distant manager share one round trip. */
@@ -33,12 +30,6 @@ public final class Pending<T> implements Supplier<T> {
       FREE.release();
     });
     return new Pending<>(task);
-  }
-
-  /** Returns the results in the order of the items, or throws the failure of the first that has one. */
-  public static <I, T> List<T> map(Collection<I> items, Function<I, T> call) {
-    List<Pending<T>> started = items.stream().map(item -> start(() -> call.apply(item))).toList();
-    return started.stream().map(Pending::get).toList();
   }
 
   /** Waits for the result, and throws what the call threw. */

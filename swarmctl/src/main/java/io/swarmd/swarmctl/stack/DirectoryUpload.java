@@ -33,15 +33,15 @@ record DirectoryUpload(String path, Upload upload, UploadListing listing, Map<Fi
 
   /** @param relative its path below the project's directory */
   static DirectoryUpload read(String stack, String relative, Path directory) throws UnsendableException {
-    FileTreeReader reader = new FileTreeReader(FileTreeReader.Form.LISTING, false);
-    UploadListing listing = new UploadListing(reader.read(directory));
-    reader.requireNoLinkOut();
+    FileTreeReader.Tree tree = FileTreeReader.read(directory, FileTreeReader.Form.LISTING, false);
+    UploadListing listing = new UploadListing(tree.file());
+    tree.requireNoLinkOut();
     if (listing.packed().size() > UploadListing.MAX_PACKED_BYTES) {
       throw new UnsendableException("has too many long names", UnsendableException.Cause.TOO_LARGE);
     }
     // Windows has no modes, so all its files count as private.
-    boolean hasPrivateFiles = reader.isPrivate && !Executables.IS_WINDOWS;
-    return new DirectoryUpload("./" + relative, Upload.of(stack, relative, listing), listing, reader.sources, hasPrivateFiles);
+    boolean hasPrivateFiles = tree.isPrivate() && !Executables.IS_WINDOWS;
+    return new DirectoryUpload("./" + relative, Upload.of(stack, relative, listing), listing, tree.sources(), hasPrivateFiles);
   }
 
   /** Changes nothing, and fails if the manager could not take it. */

@@ -42,37 +42,46 @@ final class FileTreeReader {
     }
   }
 
-  /** For a listing: a file with each content. */
-  final Map<FileBlob, Path> sources = new HashMap<>();
-  /** Whether some part is not world-readable. */
-  boolean isPrivate;
+  /**
+   * What was read.
+   *
+   * @param sources for a listing, a file with each content
+   * @param isPrivate whether some part is not world-readable
+   * @param linksOut the links that point outside the tree
+   */
+  record Tree(PackedFile file, Map<FileBlob, Path> sources, boolean isPrivate, List<Path> linksOut) {
 
+    void requireNoLinkOut() throws UnsendableException {
+      if (!linksOut.isEmpty()) {
+        throw new UnsendableException("has the link " + linksOut.getFirst() + ", which points outside it", Cause.LINK_OUT);
+      }
+    }
+  }
+
+  private final Path root;
   private final Form form;
   private final boolean keepsOwners;
+  private final Map<FileBlob, Path> sources = new HashMap<>();
   private final List<Path> linksOut = new ArrayList<>();
-  private Path root;
+  private boolean isPrivate;
   private int entries;
   private int files;
   private long bytes;
 
-  /** @param keepsOwners for files that tasks write. Otherwise world-readable files belong to root, on whichever machine. */
-  FileTreeReader(Form form, boolean keepsOwners) {
+  private FileTreeReader(Path root, Form form, boolean keepsOwners) {
+    this.root = root;
     this.form = form;
     this.keepsOwners = keepsOwners;
   }
 
-  PackedFile read(Path source) throws UnsendableException {
+  /** @param keepsOwners for files that tasks write. Otherwise world-readable files belong to root, on whichever machine. */
+  static Tree read(Path source, Form form, boolean keepsOwners) throws UnsendableException {
     try {
-      root = source.toRealPath();
-      return read(root, 0).build();
+      FileTreeReader reader = new FileTreeReader(source.toRealPath(), form, keepsOwners);
+      PackedFile file = reader.read(reader.root, 0).build();
+      return new Tree(file, Map.copyOf(reader.sources), reader.isPrivate, List.copyOf(reader.linksOut));
     } catch (IOException unreadable) {
       throw new UnsendableException("cannot be read (" + unreadable.getMessage() + ")", Cause.NOT_PLAIN_FILES);
-    }
-  }
-
-  void requireNoLinkOut() throws UnsendableException {
-    if (!linksOut.isEmpty()) {
-      throw new UnsendableException("has the link " + linksOut.getFirst() + ", which points outside it", Cause.LINK_OUT);
     }
   }
 

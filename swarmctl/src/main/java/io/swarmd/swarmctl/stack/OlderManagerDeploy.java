@@ -2,6 +2,7 @@ package io.swarmd.swarmctl.stack;
 
 import com.google.common.collect.Maps;
 import com.google.protobuf.BoolValue;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Config;
 import io.swarmd.api.ConfigSpec;
@@ -83,6 +84,7 @@ final class OlderManagerDeploy {
   /** Managers write to services all the time, but never so often that this many updates in a row fail. */
   private static final int MAX_ATTEMPTS = 20;
   private static final Duration RETRY_DELAY = Duration.ofMillis(250);
+  private static final Set<Status.Code> UNANSWERED = Set.of(Status.Code.DEADLINE_EXCEEDED, Status.Code.UNAVAILABLE);
 
   private final Invocation in;
   private final StoredStack stored;
@@ -129,7 +131,7 @@ final class OlderManagerDeploy {
     return request.getApply().getOptions().getDryRun();
   }
 
-  /** Has the managers try all calls. Empty if they cannot; each call is still validated then. */
+  /** Has the managers try all calls. Empty if they lack the test, or the stack is too large for it; each call is still validated. */
   private List<TestedObject> test() {
     List<ServiceSpec> specs = DeployRequests.specs(request).stream().map(DeployRequests::withPlaceholder).toList();
     for (ServiceSpec spec : specs) {
@@ -149,7 +151,10 @@ final class OlderManagerDeploy {
       boolean isExact = tested.getFreesPorts() || stored.services().isEmpty();
       return tested.getObjectsList().stream().filter(object -> isExact
           || !(ReasonCode.PORT_IN_USE.isIn(object.getRefusal()) || ReasonCode.OVER_QUOTA.isIn(object.getRefusal()))).toList();
-    } catch (StatusRuntimeException unanswered) {
+    } catch (StatusRuntimeException failed) {
+      if (UNANSWERED.contains(failed.getStatus().getCode())) {
+        throw failed;
+      }
       return List.of();
     }
   }

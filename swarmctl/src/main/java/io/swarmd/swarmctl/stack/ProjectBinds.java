@@ -273,7 +273,7 @@ final class ProjectBinds {
       DirectoryUpload upload = DirectoryUpload.read(project.name(), relative(bind.source()), bind.source());
       uploads.put(bind.source(), upload);
       warnIf(upload.hasPrivateFiles(), bind, "uploads " + upload.path()
-          + ", which has files that not everybody may read: nodes store them unencrypted");
+          + ", which has files that are not world-readable: nodes store them unencrypted");
     }
     Mount mount = uploads.get(bind.source()).upload().mountAt(bind.mount().getTarget());
     change(bind, spec -> {

@@ -33,9 +33,9 @@ record SentFile(PackedFile file, ByteString data, boolean isPrivate, boolean isP
    * @param secrets files that are private regardless of mode
    */
   static SentFile read(Path source, boolean keepsOwners, Set<Path> secrets) throws UnsendableException {
-    FileTreeReader reader = new FileTreeReader(FileTreeReader.Form.PACKED, keepsOwners);
-    PackedFile file = reader.read(source);
-    boolean isPrivate = reader.isPrivate || secrets.stream().anyMatch(secret -> secret.startsWith(source));
+    FileTreeReader.Tree tree = FileTreeReader.read(source, FileTreeReader.Form.PACKED, keepsOwners);
+    PackedFile file = tree.file();
+    boolean isPrivate = tree.isPrivate() || secrets.stream().anyMatch(secret -> secret.startsWith(source));
     int bound = isPrivate ? SECRET_BOUND : CONFIG_BOUND;
     // Stock Engines take a plain file, too.
     boolean isPlain = !file.getContent().isEmpty() && file.getContent().size() < bound;
@@ -44,7 +44,7 @@ record SentFile(PackedFile file, ByteString data, boolean isPrivate, boolean isP
       throw new UnsendableException("has " + (data.size() >> 10) + " KiB packed, and the limit is " + (bound >> 10) + " KiB"
           + (isPrivate ? " as not all of it is world-readable" : ""), UnsendableException.Cause.TOO_LARGE);
     }
-    reader.requireNoLinkOut();
+    tree.requireNoLinkOut();
     return new SentFile(file, data, isPrivate, !isPlain);
   }
 }
