@@ -19,9 +19,11 @@ import io.swarmd.testtools.Checkout;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.Tools;
 import io.swarmd.testtools.engine.EngineImage;
+import io.swarmd.testtools.engine.Machine;
 import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** User scenarios for services that run on Podman (docs/docker/podman.md). */
 @Needs({Tools.ROOT, "podman", "dockerd", "docker", "containerd", "ip", "nsenter", "unshare", "bash"})
@@ -122,6 +125,32 @@ class PodmanTest {
           .forEach((line, shown) -> assertThat(swarm.node(FOUND).machine().run("bash", "-c", line).text().strip())
               .as("%s on %s", line, node).isEqualTo(shown));
       swarm.swarm().removeAll();
+    }
+  }
+
+  @Test
+  @Tag("soak")
+  void largeDirectoryIsUploadedThroughPodmanAndReachesBothKindsOfEngine(@TempDir Path project) throws IOException {
+    Files.writeString(project.resolve("compose.yaml"), """
+        services:
+          web:
+            image: %s
+            command: [sleep, '10000']
+            stop_grace_period: 0s
+            volumes: ['./site:/site:ro']
+            deploy: {mode: global}
+        """.formatted(EngineImage.NAME));
+    Machine manager = swarm.node(FOUND).machine();
+    String deploy = Checkout.ROOT.resolve("bin/swarmctl") + " -s " + swarm.node(FOUND).socket()
+        + " stack deploy --resolve-image never --wait --timeout 3m blog";
+    manager.run("bash", "-c", "cd $0; mkdir site; head -c 3000000 /dev/urandom > site/video", project.toString()).orFail();
+    for (String version : List.of("one", "two")) {
+      assertThat(manager.run("bash", "-c", "cd $0; echo $1 > site/index.html; " + deploy + " 2>&1", project.toString(), version)
+          .orFail()).contains("Uploading ./site: " + (version.equals("one") ? "2" : "1") + " of 2 files");
+      for (String node : List.of(FOUND, LINKED, PodmanSwarm.DOCKER)) {
+        assertThat(swarm.in(node, "blog_web", "cat /site/index.html; wc -c < /site/video").orFail()).as(node)
+            .isEqualTo(version + "\n3000000");
+      }
     }
   }
 
