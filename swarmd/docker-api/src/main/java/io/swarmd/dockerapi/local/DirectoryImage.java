@@ -122,13 +122,13 @@ public final class DirectoryImage implements AutoCloseable {
 
   /** @param content of the missing blobs, one after the other */
   public void build(InputStream content) throws IOException {
-    String naming = "repo=" + repository() + "&tag=" + listing.version();
     if (previous.isPresent() && previous.get().isExtended()) {
       String container = previous.get().container();
       images.sendArchive("PUT", "/containers/" + container + "/archive?path=/", archive -> writeLayer(content, archive));
-      post("/commit?container=" + container + "&pause=false&" + naming, Optional.empty());
+      post("/commit?container=" + container + "&pause=false&repo=" + repository() + "&tag=" + listing.version(), Optional.empty());
     } else {
-      images.sendArchive("POST", "/images/create?fromSrc=-&" + naming, archive -> writeLayer(content, archive));
+      // Podman ignores the parameter "tag" here.
+      images.sendArchive("POST", "/images/create?fromSrc=-&repo=" + name, archive -> writeLayer(content, archive));
     }
     if (!images.has(name)) {
       throw new IOException("the Engine does not have it after building it");
