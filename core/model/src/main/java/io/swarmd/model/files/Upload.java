@@ -27,7 +27,7 @@ public record Upload(String stack, String pathHash, String version) {
 
   private static final int PATH_HASH_LENGTH = 8;
   private static final Pattern VOLUME = Pattern.compile("(.+)_upload\\.([0-9a-f]{8})\\.([0-9a-f]{12})");
-  private static final Pattern IMAGE = Pattern.compile("(localhost/)?[a-z0-9][a-z0-9._-]*-upload\\.[0-9a-f]{8}:[0-9a-f]{12}");
+  private static final Pattern IMAGE = Pattern.compile("[a-z0-9][a-z0-9._-]*-upload\\.[0-9a-f]{8}:[0-9a-f]{12}");
 
   /** @param path below the project's directory */
   public static Upload of(String stack, String path, UploadListing listing) {
@@ -53,6 +53,11 @@ public record Upload(String stack, String pathHash, String version) {
   /** Whether an image is that of an upload. No registry has such an image, and it fits every architecture. */
   public static boolean isImage(String name) {
     return IMAGE.matcher(name).matches();
+  }
+
+  /** The name of an upload's image, from a name that an Engine lists. Podman adds a registry. */
+  public static Optional<String> imageListedAs(String name) {
+    return Optional.of(name.replaceFirst("^(localhost|docker\\.io/library)/", "")).filter(Upload::isImage);
   }
 
   public static boolean isVolume(String name) {

@@ -42,6 +42,9 @@ class UploadListingTest {
     assertThat(parsed(listing)).isEqualTo(listing);
     assertThat(Upload.of(upload.mountAt("/site"))).contains(upload);
     assertThat(upload.image()).startsWith("my_shop-upload.").matches(Upload::isImage);
+    assertThat(List.of("", "localhost/", "docker.io/library/"))
+        .allSatisfy(host -> assertThat(Upload.imageListedAs(host + upload.image())).hasValue(upload.image()));
+    assertThat(Upload.imageListedAs("registry.test/" + upload.image())).isEmpty();
     assertThat(Upload.of(upload.mountAt("/site").toBuilder().clearVolumeOptions().build())).as("a user's volume").isEmpty();
   }
 

@@ -86,7 +86,7 @@ public final class DirectoryImage implements AutoCloseable {
     ObjectNode request = JsonNodeFactory.instance.objectNode().put("Image", newest.get()).put("NetworkDisabled", true);
     request.putArray("Cmd").add("/none");
     request.putObject("Labels").put(Upload.LABEL, "true");
-    String container = post("/containers/create", Optional.of(request)).path("Id").asText();
+    String container = post("/containers/create", request).path("Id").asText();
     // From here on, close() removes the container.
     previous = Optional.of(new Previous(container, Set.of(), false));
     try (EngineExchange exchange = images.connect()) {
@@ -102,8 +102,8 @@ public final class DirectoryImage implements AutoCloseable {
     long created = Long.MIN_VALUE;
     for (JsonNode image : images.engine().show("/images/json").orElse(MissingNode.getInstance())) {
       for (JsonNode tag : image.path("RepoTags")) {
-        String found = tag.asText().replaceFirst("^localhost/", "");
-        if (Upload.isImage(found) && found.startsWith(repository() + ":") && image.path("Created").asLong() > created) {
+        String found = Upload.imageListedAs(tag.asText()).orElse("");
+        if (found.startsWith(repository() + ":") && image.path("Created").asLong() > created) {
           newest = Optional.of(found);
           created = image.path("Created").asLong();
         }
@@ -125,7 +125,9 @@ public final class DirectoryImage implements AutoCloseable {
     if (previous.isPresent() && previous.get().isExtended()) {
       String container = previous.get().container();
       images.sendArchive("PUT", "/containers/" + container + "/archive?path=/", archive -> writeLayer(content, archive));
-      post("/commit?container=" + container + "&pause=false&repo=" + repository() + "&tag=" + listing.version(), Optional.empty());
+      // Podman needs a body.
+      post("/commit?container=" + container + "&pause=false&repo=" + repository() + "&tag=" + listing.version(),
+          JsonNodeFactory.instance.objectNode());
     } else {
       // Podman ignores the parameter "tag" here.
       images.sendArchive("POST", "/images/create?fromSrc=-&repo=" + name, archive -> writeLayer(content, archive));
@@ -189,8 +191,8 @@ public final class DirectoryImage implements AutoCloseable {
     archive.putArchiveEntry(entry);
   }
 
-  private JsonNode post(String target, Optional<JsonNode> body) throws IOException {
-    if (!(images.engine().askForWork("POST", target, body).orElse(null) instanceof Reply.Json reply)) {
+  private JsonNode post(String target, JsonNode body) throws IOException {
+    if (!(images.engine().askForWork("POST", target, Optional.of(body)).orElse(null) instanceof Reply.Json reply)) {
       throw new IOException("the Engine does not respond");
     }
     if (!HttpStatus.isSuccess(reply.status())) {

@@ -138,17 +138,17 @@ class PodmanTest {
             command: [sleep, '10000']
             stop_grace_period: 0s
             volumes: ['./site:/site:ro']
-            deploy: {mode: global}
-        """.formatted(EngineImage.NAME));
+            deploy: {mode: global, placement: {constraints: [node.hostname != %s]}}
+        """.formatted(EngineImage.NAME, PodmanSwarm.PLAIN));
     Machine manager = swarm.node(FOUND).machine();
     String deploy = Checkout.ROOT.resolve("bin/swarmctl") + " -s " + swarm.node(FOUND).socket()
-        + " stack deploy --resolve-image never --wait --timeout 3m blog";
+        + " stack deploy --resolve-image never --wait --timeout 50s blog";
     manager.run("bash", "-c", "cd $0; mkdir site; head -c 3000000 /dev/urandom > site/video", project.toString()).orFail();
     for (String version : List.of("one", "two")) {
       assertThat(manager.run("bash", "-c", "cd $0; echo $1 > site/index.html; " + deploy + " 2>&1", project.toString(), version)
           .orFail()).contains("Uploading ./site: " + (version.equals("one") ? "2" : "1") + " of 2 files");
       for (String node : List.of(FOUND, LINKED, PodmanSwarm.DOCKER)) {
-        assertThat(swarm.in(node, "blog_web", "cat /site/index.html; wc -c < /site/video").orFail()).as(node)
+        assertThat(swarm.in(node, "blog_web", "cat /site/index.html; stat -c %s /site/video").orFail()).as(node)
             .isEqualTo(version + "\n3000000");
       }
     }

@@ -56,7 +56,7 @@ final class UploadSweep {
 
   private Set<String> unneededImages(ClusterImages managers) {
     Set<String> names = images.all().flatMap(image -> image.path("RepoTags").valueStream()).map(JsonNode::asText)
-        .filter(Upload::isImage).collect(Collectors.toCollection(HashSet::new));
+        .filter(name -> Upload.imageListedAs(name).isPresent()).collect(Collectors.toCollection(HashSet::new));
     NodeImages.Builder candidates = NodeImages.newBuilder();
     names.forEach(name -> candidates.addImagesBuilder().addNames(name));
     Optional<NodeImages> needed = names.isEmpty() ? Optional.empty() : managers.selectNeeded(candidates.build());
