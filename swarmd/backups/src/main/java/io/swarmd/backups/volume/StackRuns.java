@@ -16,19 +16,21 @@ import java.util.function.Function;
  */
 record StackRuns(Transaction all, BackUpStackRequest request, VolumeRun run) {
 
+  /** A static site may have only images, for which the client then waits. */
   BackUpStackResponse backUp() {
-    return begin("back up", data -> RunRequests.backUp(all, requestFor(data), data.mode(), run));
+    BackUpStackResponse begun = begin(data -> RunRequests.backUp(all, requestFor(data), data.mode(), run));
+    return DataProtections.ofImages(request.getStack(), false, all).isEmpty() ? requireRuns(begun, "back up") : begun;
   }
 
   BackUpStackResponse test() {
-    return begin("test", data -> RunRequests.test(all, requestFor(data), run));
+    return requireRuns(begin(data -> RunRequests.test(all, requestFor(data), run)), "test");
   }
 
   private VolumeBackupRequest requestFor(StackData data) {
     return VolumeBackupRequest.newBuilder().setVolume(data.name()).setTarget(request.getTarget()).build();
   }
 
-  private BackUpStackResponse begin(String verb, Function<StackData, VolumeRun> start) {
+  private BackUpStackResponse begin(Function<StackData, VolumeRun> start) {
     BackUpStackResponse.Builder response = BackUpStackResponse.newBuilder();
     for (StackData data : StackData.ofStack(request.getStack(), all)) {
       if (data.omission().isEmpty() || BackedUpVolumes.labeledPlan(data.name(), all).isPresent()) {
@@ -37,10 +39,14 @@ record StackRuns(Transaction all, BackUpStackRequest request, VolumeRun run) {
         response.addWarnings(VolumeNames.describe(data.name()) + " is not backed up: " + data.omission().get());
       }
     }
-    if (response.getRunsCount() == 0) {
+    return response.build();
+  }
+
+  private BackUpStackResponse requireRuns(BackUpStackResponse begun, String verb) {
+    if (begun.getRunsCount() == 0) {
       throw Refusal.failedPrecondition("stack " + request.getStack() + " has no data to " + verb
           + ": see \"swarmctl backup ls\"");
     }
-    return response.build();
+    return begun;
   }
 }

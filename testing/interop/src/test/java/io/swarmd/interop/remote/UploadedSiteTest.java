@@ -115,6 +115,7 @@ class UploadedSiteTest {
     awaitBackup();
     onLaptop("echo two > site/p1/index.html; REPLICAS=1 " + DEPLOY);
     awaitBackup();
+    assertThat(onLaptop("swarmctl stack backup blog")).containsPattern("image blog-upload\\S+ is backed up to attic");
     assertThat(onLaptop("swarmctl volume ls")).contains("copy of an uploaded directory");
 
     onLaptop("swarmctl service scale --wait blog_web=0");
