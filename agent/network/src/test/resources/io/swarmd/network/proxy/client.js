@@ -25,6 +25,14 @@ function talk(stream, end) {
     call.on('trailers', trailers => console.log('status ' + trailers['grpc-status'])).on('close', () => session.close());
     talk(call, () => call.end());
   },
+  // Is silent for 3 s between two messages.
+  'quiet-grpc'() {
+    const session = connect();
+    const call = session.request({':authority': host, ':method': 'POST', ':path': '/grpc', 'content-type': 'application/grpc'});
+    call.on('trailers', trailers => console.log('status ' + trailers['grpc-status'])).on('close', () => session.close());
+    call.on('error', error => console.log(error.code)).on('data', data => console.log('' + data)).write('one');
+    setTimeout(() => call.destroyed || call.end('two'), 3000);
+  },
   events() {
     const session = connect();
     session.request({':authority': host, ':path': '/events', 'accept-encoding': 'gzip'}).on('data', data => {
