@@ -26,6 +26,16 @@ start_network() {
   done
 }
 
+# Ubuntu 24.04 and later let everybody create a user namespace, but give it no privileges.
+explain_missing_network() {
+  if [ "$(id -u)" != 0 ] && [ "$(sysctl -n kernel.apparmor_restrict_unprivileged_userns 2> /dev/null)" = 1 ]; then
+    printf '   %s\n' "AppArmor restricts user namespaces here. Run the quickstart as root, or lift that until the next reboot:" \
+      "sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0"
+  else
+    printf '%s\n' "   They need ip and nft, and root or user namespaces. Here:" "$(log_tail network)"
+  fi
+}
+
 has_network() { [ -e "$base/network/ready" ] && is_running network; }
 
 # machine_entry [NAME]: sets ENTRY to the words before a command that is to run on that machine, or else at the bridge. The command
