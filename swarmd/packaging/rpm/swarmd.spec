@@ -32,6 +32,7 @@ mv %{buildroot}/usr/share/doc %{buildroot}/usr/share/licenses
 %defattr(-,root,root)
 %dir /etc/swarmd
 %config(noreplace) %attr(0600,root,root) /etc/swarmd/swarmd.conf
+%config(noreplace) /etc/needrestart/conf.d/swarmd.conf
 %dir %attr(0700,root,root) /var/lib/swarmd
 /usr/bin/*
 /usr/sbin/*

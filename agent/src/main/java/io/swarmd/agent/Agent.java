@@ -303,7 +303,7 @@ public final class Agent implements AutoCloseable {
       settings.hostname().ifPresent(full::setHostname);
       full.getResourcesBuilder().clearGeneric()
           .addAllGeneric(GenericResources.overridden(described.getResources().getGenericList(), settings.genericResources()));
-      features.addLabelsTo(full);
+      features.addTo(full);
       space.addTo(full);
       pressure.ifPresent(monitor -> monitor.addTo(full));
       return full.build();

@@ -45,6 +45,7 @@ public final class NodeFeatures {
   private volatile Supplier<List<NetworkChange>> proxyItems = List::of;
   private volatile Watchdog watchdog = Watchdog.NONE;
   private volatile Supplier<Map<String, String>> labels = Map::of;
+  private volatile Supplier<List<String>> outdatedPrograms = List::of;
   private volatile Predicate<String> keptVolumes = _ -> false;
 
   public NodeFeatures(DispatcherConnections managers) {
@@ -115,6 +116,11 @@ public final class NodeFeatures {
     };
   }
 
+  /** Adds the programs that run replaced files to each description of the node. */
+  public void reportOutdatedPrograms(Supplier<List<String>> source) {
+    outdatedPrograms = source;
+  }
+
   /** Sets the test for {@link #keepsVolume}. */
   public void keepVolumes(Predicate<String> byName) {
     keptVolumes = byName;
@@ -125,7 +131,8 @@ public final class NodeFeatures {
     return keptVolumes.test(name);
   }
 
-  void addLabelsTo(NodeDescription.Builder node) {
+  void addTo(NodeDescription.Builder node) {
+    outdatedPrograms.get().forEach(name -> node.getOutdatedBuilder().addPrograms(name));
     labels.get().forEach((name, value) ->
         node.getEngineBuilder().putLabels(name, node.getEngine().getLabelsOrDefault(name, value)));
   }

@@ -193,7 +193,7 @@ public final class ClusterUpgrade {
     maintenance.shell(node).call("update_lists");
     maintenance.avoid(node);
     Map<String, Long> before = maintenance.services(maintenance.notedServices(node));
-    maintenance.requireQuorumWithout(node);
+    maintenance.requireSafeToStop(node);
     note(node, backup, before);
     maintenance.report(node, "installing " + file.version());
     maintenance.shell(node).call("install_packages");

@@ -165,8 +165,13 @@ final class Maintenance implements AutoCloseable {
     }
   }
 
-  /** The last step before a node stops. */
-  void requireQuorumWithout(Node node) {
+  void awaitPackageManager(Node node) {
+    shell(node).call("await_package_manager");
+  }
+
+  /** The last step before a node stops. The quorum is checked last, as a package manager may take minutes. */
+  void requireSafeToStop(Node node) {
+    awaitPackageManager(node);
     new RestartRules(ask(() -> SwarmFacts.read(in))).quorumRisk(node.getId()).ifPresent(risk -> {
       throw new CommandException(risk);
     });

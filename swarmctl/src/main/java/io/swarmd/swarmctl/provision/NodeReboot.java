@@ -90,6 +90,7 @@ public final class NodeReboot {
 
   private void reboot(Node node) {
     MachineFacts machine = maintenance.facts(node);
+    maintenance.awaitPackageManager(node);
     maintenance.avoid(node);
     Map<String, Long> before = maintenance.services(Map.of());
     evacuate(node);
@@ -115,7 +116,7 @@ public final class NodeReboot {
     evacuation.start(maintenance.timeout());
     try {
       evacuation.await();
-      maintenance.requireQuorumWithout(node);
+      maintenance.requireSafeToStop(node);
     } catch (CommandException failure) {
       evacuation.end();
       throw new CommandException(failure.getMessage() + "\nIt was not rebooted.");

@@ -36,6 +36,7 @@ record FieldFilter(TextFilter texts) {
       NodeDescription hostname version
       NodeStatus addr
       ObjectStatus kind stack service_id state action task_id
+      OutdatedCode programs proxy_task_ids
       Platform architecture os
       PluginDescription type name
       SecretReference secret_id secret_name

@@ -3,6 +3,7 @@
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
 uploads=/var/cache/swarmctl-setup
 upload=$uploads/$$.deb
+package_lock_error='Could not get lock|locked by another process'
 trap 'rm -f "$upload"; rmdir "$uploads" 2> /dev/null || true' EXIT
 
 # receive BYTES SHA256: the package follows on standard input.
@@ -18,9 +19,9 @@ verify_package() { dpkg-deb --fsys-tarfile $upload &> /dev/null || fail "$1 is i
 
 # A new server often runs its first updates. apt's own lock timeout covers neither its lists nor dpkg.
 when_unlocked() {
-  local output end=$((SECONDS + 600)) locked='Could not get lock|locked by another process'
+  local output end=$((SECONDS + 600))
   until output=$("$@" 2>&1 9>&-); do
-    if [[ ! $output =~ $locked ]] || [ $SECONDS -ge $end ]; then
+    if [[ ! $output =~ $package_lock_error ]] || [ $SECONDS -ge $end ]; then
       last_error=$output
       return 1
     fi

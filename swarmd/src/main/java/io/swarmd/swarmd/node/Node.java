@@ -13,6 +13,7 @@ import io.swarmd.agent.docker.DeferredExecutor;
 import io.swarmd.agent.docker.plugin.StandbyDriver;
 import io.swarmd.agent.exec.TaskExecutor;
 import io.swarmd.agent.lease.ShellWatchdog;
+import io.swarmd.agent.system.OutdatedPrograms;
 import io.swarmd.api.NodeSpec;
 import io.swarmd.api.NodeTLSInfo;
 import io.swarmd.api.v1.OpenConnection.ToCase;
@@ -250,6 +251,8 @@ public final class Node implements AutoCloseable {
     features.saveLogsIn(directory.path().resolve("worker").resolve("logs"));
     features.useWatchdog(new ShellWatchdog(directory.path().resolve("worker").resolve("watchdog")));
     features.measureHost(directory.path());
+    OutdatedPrograms outdated = new OutdatedPrograms();
+    features.reportOutdatedPrograms(() -> outdated.names(environment.now()));
     features.reportLabels(disk::labels);
     Map<String, String> webLabels = options.web.labels();
     features.reportLabels(() -> webLabels);

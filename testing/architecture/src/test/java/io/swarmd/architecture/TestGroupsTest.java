@@ -69,6 +69,7 @@ class TestGroupsTest {
   private static List<String> classesInGroups(boolean withNewerEngine) throws IOException {
     return Stream.of(Files.readString(Checkout.file(".ci/groups")).replaceAll(" +", " ").split("\n\\["))
         .filter(group -> group.contains("] newer-engine\n") == withNewerEngine)
+        .filter(group -> !group.contains("-Dservers.debian=12")) // These repeat other groups on older servers.
         .flatMap(group -> findAll("^([\\w/-]+ \\w+)", group).stream()).toList();
   }
 

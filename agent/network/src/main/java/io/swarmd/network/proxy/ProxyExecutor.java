@@ -22,6 +22,7 @@ import io.swarmd.network.NodeNetworks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +45,7 @@ public final class ProxyExecutor implements TaskExecutor {
   private final NodeNetworks networks;
   private final Path records;
   private final HaproxyDetector detector = new HaproxyDetector();
+  private final OutdatedProxies outdated = new OutdatedProxies();
   /** Opened for the first proxy. */
   private Optional<ProcessExecutor> processes = Optional.empty();
 
@@ -56,7 +58,8 @@ public final class ProxyExecutor implements TaskExecutor {
 
   @Override
   public CompletableFuture<NodeDescription> describe() {
-    return others.describe().thenApplyAsync(node -> detector.detect().addTo(node), Thread::startVirtualThread);
+    return others.describe()
+        .thenApplyAsync(node -> outdated.addTo(detector.detect().addTo(node), Instant.now()), Thread::startVirtualThread);
   }
 
   @Override
@@ -191,6 +194,7 @@ public final class ProxyExecutor implements TaskExecutor {
     public CompletableFuture<Void> awaitEnd() {
       CompletableFuture<Void> ended = watched();
       var _ = feeder.start();
+      outdated.watch(task.getId(), files);
       return ended;
     }
 
@@ -209,6 +213,7 @@ public final class ProxyExecutor implements TaskExecutor {
     @Override
     public CompletableFuture<Void> shutdown() {
       feeder.close();
+      outdated.forget(task.getId());
       if (!TaskStates.wanted(task)) {
         return controller.shutdown();
       }
@@ -244,6 +249,7 @@ public final class ProxyExecutor implements TaskExecutor {
     @Override
     public void close() {
       feeder.close();
+      outdated.forget(task.getId());
       controller.close();
     }
   }

@@ -2,7 +2,6 @@ package io.swarmd.network.proxy;
 
 import io.swarmd.api.v1.DoorConfig;
 import io.swarmd.api.v1.DoorRoute;
-import io.swarmd.model.route.RouteProxy;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -13,8 +12,6 @@ enum ProxyFeatures {
   WITHOUT_LUA,
   ALL;
 
-  static final String REPLACE = "docker service update --force " + RouteProxy.NAME;
-
   /** Tells them apart by their maps. Blocks. */
   static ProxyFeatures read(HaproxySocket socket) throws IOException {
     String maps = socket.query("show map");
@@ -24,11 +21,11 @@ enum ProxyFeatures {
   /** Why the route is not served as configured. */
   Optional<String> problem(DoorRoute route, DoorConfig config) {
     if (this == OUTDATED && (hasNewOptions(route) || hasNewSettings(config))) {
-      return Optional.of("a proxy was started by swarmd 0.4 and lacks options of this route: run " + REPLACE);
+      return Optional.of("a proxy was started by swarmd 0.4 and lacks options of this route: it is replaced once all managers "
+          + "run 0.7");
     }
     if (this == WITHOUT_LUA && needsLua(route)) {
-      return Optional.of("a proxy's HAProxy lacks Lua, which headers and hashed passwords need: install one with Lua, then run "
-          + REPLACE);
+      return Optional.of("a proxy's HAProxy lacks Lua, which headers and hashed passwords need: install one with Lua");
     }
     return Optional.empty();
   }

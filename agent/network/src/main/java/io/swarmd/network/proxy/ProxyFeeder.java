@@ -141,9 +141,8 @@ final class ProxyFeeder {
       monitor.configured(plan,
           served.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, route -> route.getValue().problem())));
       lastFailure = "";
-      boolean justConfigured = (isLate || hasAll(known, joined)) && configured.complete(null);
-      if (justConfigured && proxy.features() == ProxyFeatures.OUTDATED) {
-        log.warn("the proxy was started by swarmd 0.4 and lets clients repeat failed requests: run {}", ProxyFeatures.REPLACE);
+      if (isLate || hasAll(known, joined)) {
+        configured.complete(null);
       }
       // Joining may fail briefly, for example while an old network still has the VXLAN id.
       connected = connected.filter(_ -> joined.size() == networkProblems.size());

@@ -68,8 +68,25 @@ public record ProxyFiles(Path directory) {
     if (!Files.exists(defaultCertificate())) {
       replace(defaultCertificate(), placeholder());
     }
-    replace(directory.resolve("proxy.lua"), template("proxy.lua"));
-    replace(settings(), template("haproxy.cfg") + backends(false) + backends(true));
+    replace(script(), template("proxy.lua"));
+    replace(settings(), settingsText());
+  }
+
+  /** Whether a running proxy was started with other settings than it would get now. False if that is unknown. */
+  synchronized boolean areFromAnotherRelease() {
+    try {
+      return !Files.readString(settings()).equals(settingsText()) || !Files.readString(script()).equals(template("proxy.lua"));
+    } catch (IOException unreadable) {
+      return false;
+    }
+  }
+
+  private Path script() {
+    return directory.resolve("proxy.lua");
+  }
+
+  private String settingsText() throws IOException {
+    return template("haproxy.cfg") + backends(false) + backends(true);
   }
 
   /** A certificate that nobody trusts, and its key. */

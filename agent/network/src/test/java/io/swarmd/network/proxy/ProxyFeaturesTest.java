@@ -52,7 +52,8 @@ class ProxyFeaturesTest {
 
       proxy.serve(route.setAccess(RouteAccess.newBuilder().addAllLogins(ANN).addAllowed("192.0.2.0/24")));
       assertThat(proxy.get("https://a.test", "-u", "ann:pw")).endsWith("=401");
-      assertThat(problem(proxy, route).orElseThrow()).endsWith("docker service update --force swarmd-door");
+      assertThat(problem(proxy, route).orElseThrow()).endsWith("it is replaced once all managers run 0.7");
+      assertThat(proxy.files.areFromAnotherRelease()).isTrue();
     }
   }
 

@@ -30,6 +30,7 @@ class ProxyFilesTest {
       List<Future<String>> writes = threads.invokeAll(Collections.nCopies(4, write));
       assertThat(files.defaultCertificate()).content().startsWith("-----BEGIN").contains("CERTIFICATE", "PRIVATE KEY");
       String complete = write.call();
+      assertThat(files.areFromAnotherRelease()).isFalse();
       for (Future<String> settings : writes) {
         assertThat(settings.get()).isEqualTo(complete);
       }

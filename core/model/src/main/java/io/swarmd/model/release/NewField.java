@@ -144,6 +144,7 @@ public record NewField(FieldDescriptor field, Release since, MixedVersionAction 
       write(ServiceVersion.getDescriptor(), "last_good", Release.SIXTH),
       drop(Task.getDescriptor(), "monitor", Release.SIXTH, "a monitor period that the node confirms"),
       write(Rollout.getDescriptor(), "of_deploy", Release.SIXTH),
+      write(NodeDescription.getDescriptor(), "outdated", Release.SEVENTH),
       write(VolumeBackupPlan.getDescriptor(), "tests", Release.SEVENTH),
       write(VolumeBackupState.getDescriptor(), "last_test", Release.SEVENTH),
       write(VolumeBackupState.getDescriptor(), "tested", Release.SEVENTH),

@@ -52,6 +52,7 @@ public enum NextStep {
   LIMIT_MEMORY("limit its memory: swarmctl service update %s --limit-memory SIZE"),
   FREE_MEMORY("free memory on %s: limit or stop what uses the most"),
   DELETE_DAMAGED_FILES("check the disk of %s, then delete damaged/ in its state directory"),
+  REBOOT_NODE("reboot it: swarmctl node reboot %s"),
   STOP_CLONE("stop swarmd at %s, empty its state directory and join again"),
   SYNCHRONIZE_CLOCKS("synchronize the clocks of all nodes: timedatectl set-ntp true"),
   UPGRADE_NODES("upgrade swarmd on these nodes"),

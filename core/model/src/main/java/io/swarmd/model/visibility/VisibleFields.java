@@ -76,6 +76,7 @@ public final class VisibleFields {
       NodeCondition error
       NodeDescription hostname csi_controllers version
       NodeStatus message addr
+      OutdatedCode programs proxy_task_ids
       Placement constraints
       Platform architecture os
       PluginDescription type name

@@ -11,6 +11,7 @@ import io.swarmd.model.node.NodeName;
 import io.swarmd.model.status.DamagedFileRules;
 import io.swarmd.model.status.NextStep;
 import io.swarmd.model.status.NodeAlerts;
+import io.swarmd.model.status.OutdatedCodeRules;
 import io.swarmd.model.status.StateName;
 import io.swarmd.model.status.StatusClock;
 import io.swarmd.model.status.StatusRules;
@@ -43,7 +44,7 @@ public final class NodeStatuses {
       return disconnected(node, clock);
     }
     Optional<ObjectStatus> problem = new PressureStatuses(node, services).status().or(() -> DamagedFileRules.of(node))
-        .or(() -> evacuated(node));
+        .or(() -> evacuated(node)).or(() -> OutdatedCodeRules.of(node));
     return problem.orElseGet(() -> NodeAlerts.named(node, switch (node.getSpec().getAvailability()) {
       case DRAIN -> StateName.DRAINED.with(Level.IDLE, "accepts no tasks");
       case PAUSE -> StateName.PAUSED.with(Level.IDLE, "accepts no new tasks");

@@ -33,8 +33,14 @@ final class Laptop {
     start(packages, 4);
   }
 
+  /** {@code -Dservers.debian=12} selects the older release for the servers. */
   static void start(String packages, int servers) throws IOException {
-    Machine.onHost("swarmd/packaging/test/bare-servers",
+    start(packages, servers, Map.of("DEBIAN", System.getProperty("servers.debian", "13")));
+  }
+
+  /** @param settings variables of the script */
+  static void start(String packages, int servers, Map<String, String> settings) throws IOException {
+    Machine.onHost(settings, "swarmd/packaging/test/bare-servers",
         Stream.concat(Stream.of(packages), IntStream.rangeClosed(1, servers).boxed()).toArray());
     Path shopRoot = Files.createDirectories(Checkout.file("target/shop")).resolve("root.tar");
     if (Files.notExists(shopRoot)) {
@@ -42,6 +48,15 @@ final class Laptop {
       Files.move(shopRoot.resolveSibling("draft.tar"), shopRoot);
     }
     Output.of(Machine.script("on", "8", "cat > /srv/shop-root.tar").redirectInput(shopRoot.toFile())).orFail();
+  }
+
+  /** Gives its user the real applications, and the root file system of their images in /srv. */
+  static void copyApplications() {
+    Path root = Checkout.file("target/applications").resolve("root.tar");
+    Machine.onHost("testing/applications/images/make", "root", root);
+    Output.of(Machine.script("on", "8", "cat > /srv/applications-root.tar").redirectInput(root.toFile())).orFail();
+    Output.of(new ProcessBuilder("sh", "-ec", "tar -c docs/examples/shop testing/applications | "
+        + "swarmd/packaging/test/machines on 8 runuser -u me -- tar -xC /home/me").directory(Machine.ROOT.toFile())).orFail();
   }
 
   /** Provides what the internet would: the shop's name, a CA and base images. */

@@ -54,8 +54,14 @@ record Machine(int number, Map<String, String> settings) {
 
   /** Runs a script of this checkout on this host. */
   static void onHost(String path, Object... arguments) {
-    execute(new ProcessBuilder(Stream.concat(Stream.of(ROOT.resolve(path)), Stream.of(arguments)).map(Object::toString).toList()))
-        .orFail();
+    onHost(Map.of(), path, arguments);
+  }
+
+  static void onHost(Map<String, String> variables, String path, Object... arguments) {
+    ProcessBuilder script =
+        new ProcessBuilder(Stream.concat(Stream.of(ROOT.resolve(path)), Stream.of(arguments)).map(Object::toString).toList());
+    script.environment().putAll(variables);
+    execute(script).orFail();
   }
 
   /** The file of {@code bin/package} whose name matches. Skips the test if there are no packages. */
