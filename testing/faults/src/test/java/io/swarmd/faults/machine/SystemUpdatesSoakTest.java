@@ -165,7 +165,7 @@ class SystemUpdatesSoakTest {
   @Order(5)
   void withoutTheExemptionAnUpdateLocksTheManager() {
     Machine server = SERVERS.getLast();
-    server.run("rm /etc/needrestart/conf.d/swarmd.conf; DEBIAN_FRONTEND=noninteractive apt-get install -y --reinstall zlib1g");
+    server.run("rm /etc/needrestart/conf.d/swarmd.conf; DEBIAN_FRONTEND=noninteractive apt-get install -y --reinstall libc6");
     server.awaitSuccess("docker info | grep 'Swarm: locked'");
   }
 
