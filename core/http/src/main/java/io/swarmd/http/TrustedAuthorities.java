@@ -45,23 +45,30 @@ public final class TrustedAuthorities {
     if (!System.getProperty("javax.net.ssl.trustStore", "NONE").equals("NONE")) {
       return Optional.empty();
     }
-    Optional<Path> bundle = Optional.ofNullable(System.getenv("SSL_CERT_FILE")).filter(name -> !name.isEmpty()).map(Path::of)
-        .or(() -> BUNDLES.stream().map(Path::of).filter(Files::isReadable).findFirst());
-    if (bundle.isEmpty()) {
-      return Optional.of(KeyStore.getInstance(Path.of(System.getProperty("java.home"), "lib/security/cacerts").toFile(),
-          (char[]) null));
+    Optional<Path> chosen = Optional.ofNullable(System.getenv("SSL_CERT_FILE")).filter(name -> !name.isEmpty()).map(Path::of);
+    if (chosen.isPresent()) {
+      return Optional.of(store(read(chosen.get())));
     }
-    if (!Files.isReadable(bundle.get())) {
-      throw new CertificateException("SSL_CERT_FILE names " + bundle.get() + ", which cannot be read");
+    Optional<Path> bundle = BUNDLES.stream().map(Path::of).filter(Files::isReadable).findFirst();
+    // Windows downloads public roots only when its own programs need them, so its store cannot replace Java's list.
+    List<Certificate> all = new ArrayList<>(bundle.isPresent() ? read(bundle.get()) : SystemKeyStores.authoritiesIn(
+        KeyStore.getInstance(Path.of(System.getProperty("java.home"), "lib/security/cacerts").toFile(), (char[]) null)));
+    all.addAll(SystemKeyStores.authorities(System.getProperty("os.name")));
+    return Optional.of(store(all));
+  }
+
+  private static List<Certificate> read(Path bundle) throws CertificateException, IOException {
+    if (!Files.isReadable(bundle)) {
+      throw new CertificateException("SSL_CERT_FILE names " + bundle + ", which cannot be read");
     }
     List<Certificate> readable = new ArrayList<>();
-    for (Matcher block = BLOCK.matcher(Files.readString(bundle.get(), StandardCharsets.ISO_8859_1)); block.find(); ) {
+    for (Matcher block = BLOCK.matcher(Files.readString(bundle, StandardCharsets.ISO_8859_1)); block.find(); ) {
       parseOrSkip(block.group()).forEach(readable::add);
     }
     if (readable.isEmpty()) {
-      throw new CertificateException(bundle.get() + " holds no certificate in PEM form");
+      throw new CertificateException(bundle + " holds no certificate in PEM form");
     }
-    return Optional.of(store(readable));
+    return readable;
   }
 
   /** One unparsable certificate must not discard the others. */
