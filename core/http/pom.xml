@@ -16,6 +16,10 @@
       <artifactId>proto</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java-util</artifactId>
+    </dependency>
     <!-- Only MessageParser and its callers need it, so swarmctl goes without. -->
     <dependency>
       <groupId>org.eclipse.jetty</groupId>

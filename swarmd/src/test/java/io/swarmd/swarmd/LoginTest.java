@@ -313,6 +313,23 @@ class LoginTest {
   }
 
   @Test
+  void aRevocationEndsALoginWithoutRefreshToken() throws Exception {
+    String revoke = "-H unix://" + node.socket() + " access revoke ";
+    provider.user("carol@example.org", "shop-devs");
+    login().orFail();
+    Iterator<WatchMessage> open = WatchGrpc.newBlockingStub(connector().apply("docker-context:work")).watch(watchOf("config"));
+    open.next();
+    assertThat(swarmctl(revoke + "carol@example.org").err()).contains("no login of carol@example.org was being renewed");
+    assertThatThrownBy(open::next).isInstanceOf(StatusRuntimeException.class);
+    assertThat(docker("service ls").errorMessage()).contains("an admin has ended your login");
+    login().orFail();
+    docker("service ls").orFail();
+    assertThat(swarmctl(revoke + "x".repeat(257)).errorMessage()).contains("the user must have 1 to 256 characters");
+    removePolicy();
+    assertThat(swarmctl(revoke + ALICE).errorMessage()).contains("this swarm has no logins");
+  }
+
+  @Test
   void anAdminWhoRemovesHerOwnRoleGetsTheResponse() throws Exception {
     apply(policy.toBuilder().addAdmins(ALICE).build());
     login().orFail();

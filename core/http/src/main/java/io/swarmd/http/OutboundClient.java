@@ -1,6 +1,5 @@
 package io.swarmd.http;
 
-import io.swarmd.api.v1.LoginProvider;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -26,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -116,16 +114,6 @@ public final class OutboundClient implements AutoCloseable {
     return client;
   }
 
-  /** The fields of a request to the provider, with those that name the client. */
-  public static Map<String, String> asClient(LoginProvider provider, Map<String, String> fields) {
-    Map<String, String> all = new TreeMap<>(fields);
-    all.put("client_id", provider.getClientId());
-    if (!provider.getClientSecret().isEmpty()) {
-      all.put("client_secret", provider.getClientSecret());
-    }
-    return all;
-  }
-
   /** Parses a URL, which must have https unless its host is a loopback address. */
   public static URI address(String url) throws IOException {
     try {
@@ -156,6 +144,18 @@ public final class OutboundClient implements AutoCloseable {
 
   public Response get(String url) throws IOException {
     return send(url, HttpRequest.newBuilder());
+  }
+
+  /** Where a server redirects a request; empty if it responds otherwise. */
+  public Optional<String> redirectOf(String url) throws IOException {
+    try {
+      HttpResponse<InputStream> response = open(address(url), HttpRequest.newBuilder().timeout(timeout));
+      response.body().close();
+      return response.headers().firstValue("Location");
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted");
+    }
   }
 
   /** A request on behalf of a user. */

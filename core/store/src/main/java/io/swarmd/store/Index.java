@@ -19,6 +19,7 @@ import io.swarmd.api.Volume;
 import io.swarmd.api.VolumeAttachment;
 import io.swarmd.api.VolumePublishStatus;
 import io.swarmd.api.VolumeSecret;
+import io.swarmd.model.access.RenewedLogins;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.feature.InternalRecord;
@@ -133,6 +134,8 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
   /** The logins for a registry, by its host. */
   public static final Index<Secret> SECRET_BY_REGISTRY = new Index<>(Table.SECRET, "registry",
       s -> s.getFormer() ? List.of() : RegistryLogin.registry(s.getSpec()).stream().toList());
+  /** The renewed logins, by the name of their user. */
+  public static final Index<Secret> LOGIN_BY_USER = new Index<>(Table.SECRET, "login", RenewedLogins::userOf);
   /** Keys are made by {@link #kindKey}. */
   public static final Index<Resource> RESOURCE_BY_KIND = new Index<>(Table.RESOURCE, "kind",
       r -> unlessEmpty(kindKey(r.getKind())));
@@ -155,7 +158,7 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
       TASK_BY_SECRET, TASK_BY_CONFIG, TASK_BY_VOLUME, SERVICE_BY_NETWORK, SERVICE_BY_SECRET, SERVICE_BY_CONFIG,
       SERVICE_BY_DEPENDENCY, SERVICE_BY_START_ORDER, RESOURCE_BY_KIND, VOLUME_BY_NODE, VOLUME_BY_SECRET, FORMER_SECRET,
       FORMER_CONFIG, SECRET_BY_REGISTRY, SERVICE_BY_PORT, NODE_BY_ROLE, HISTORY_BY_DEPENDENCY, SERVICE_BY_ROUTE,
-      SERVICE_BY_STACK, SERVICE_BY_GROUP,
+      SERVICE_BY_STACK, SERVICE_BY_GROUP, LOGIN_BY_USER,
       SERVICE_BY_BACKUP, UNREADABLE_RESOURCE, UNREADABLE_SECRET, SERVICE_BY_MOUNT, TASK_BY_WRITABLE_MOUNT,
       SERVICE_BY_VOLUME_PATTERN, HOME_BY_VOLUME_PATTERN, HOME_BY_NODE, LEAVING_TASK_BY_SERVICE);
 

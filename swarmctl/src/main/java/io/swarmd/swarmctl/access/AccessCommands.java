@@ -9,9 +9,12 @@ import io.swarmd.api.v1.GetPolicyResponse;
 import io.swarmd.api.v1.GetRightsRequest;
 import io.swarmd.api.v1.GetRightsResponse;
 import io.swarmd.api.v1.RemovePolicyRequest;
+import io.swarmd.api.v1.RevokeLoginsRequest;
+import io.swarmd.api.v1.RevokeLoginsResponse;
 import io.swarmd.api.v1.User;
 import io.swarmd.model.access.PolicyRules;
 import io.swarmd.model.digest.Sha256;
+import io.swarmd.model.text.PastedText;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.CommandException;
@@ -47,6 +50,8 @@ public final class AccessCommands {
             ArgumentRule.one("file missing", "apply command takes exactly 1 argument"), List.of(), AccessCommands::apply),
         Command.of("show", "Print the policy as a file for apply", "", ArgumentRule.none("show command takes no arguments"),
             List.of(), AccessCommands::show),
+        Command.of("revoke", "End all logins of a user at once", "<user>",
+            ArgumentRule.one("user missing", "revoke command takes exactly 1 argument"), List.of(), AccessCommands::revoke),
         AccessTestCommand.command(),
         Command.of("token", "Create an access token and print its policy entry", "<name>",
             ArgumentRule.one("name missing", "token command takes exactly 1 argument"), List.of(), AccessCommands::token),
@@ -102,6 +107,16 @@ public final class AccessCommands {
         "the policy was not removed");
     in.warn(in.access().removePolicy(RemovePolicyRequest.getDefaultInstance()).getWarningsList());
     in.out().println("The policy was removed");
+  }
+
+  private static void revoke(Invocation in) {
+    String user = PastedText.trimmed(in.argument());
+    RevokeLoginsResponse response = in.access().revokeLogins(RevokeLoginsRequest.newBuilder().setUser(user).build());
+    in.warn(response.getWarningsList());
+    if (response.getRenewedLogins() == 0) {
+      in.warn(List.of("no login of " + user + " was being renewed: check that 'swarmctl audit' spells the name like that"));
+    }
+    in.out().println("All logins of " + user + " have ended. To prevent new ones, remove the user at the provider.");
   }
 
   /** Contacts no manager. Only the token goes to standard output, so that a script can capture it. */

@@ -42,7 +42,8 @@ public final class LoginCommands {
 
   public static Command login() {
     return Command.of("login", "Log in with the swarm's identity provider and create a docker context valid for 12 hours",
-        "[host[:port]]", ArgumentRule.most(1, "login command takes at most 1 argument"), List.of(CA_CERT), in -> run(in, true));
+        "[host[:port]]", ArgumentRule.most(1, "login command takes at most 1 argument"),
+        List.of(ProviderTokens.BROWSER, ProviderTokens.DEVICE, CA_CERT), in -> run(in, true));
   }
 
   public static Command logout() {
@@ -101,11 +102,14 @@ public final class LoginCommands {
   }
 
   private static void login(Invocation in, DockerContext context, String host) throws IOException {
+    if (in.on(ProviderTokens.BROWSER.name()) && in.on(ProviderTokens.DEVICE.name())) {
+      throw new UsageException("--browser and --device cannot be combined");
+    }
     Path kept = context.certificates().resolve(ApiEndpoint.CA_FILE);
     String caCertificates = in.given(CA_CERT.name()) ? ApiEndpoint.readCertificates(Path.of(in.text(CA_CERT.name())))
         : Files.exists(kept) ? ApiEndpoint.readCertificates(kept) : "";
     LoginProvider provider = callLoginApi(host, caCertificates, "", LoginProvider.newBuilder()).build();
-    IssueUserCertificateRequest.Builder request = DeviceFlow.tokens(in, provider);
+    IssueUserCertificateRequest.Builder request = ProviderTokens.get(in, provider);
     ClientKeys.NewKey key = ClientKeys.create();
     IssueUserCertificateResponse issued = callLoginApi(host, caCertificates,
         JsonFormat.printer().print(request.setCsr(key.request())),
@@ -113,6 +117,9 @@ public final class LoginCommands {
     context.save(host, issued.getUser().getName(), Map.of(ApiEndpoint.CA_FILE, caCertificates, ApiEndpoint.KEY, key.key(),
         ApiEndpoint.CERTIFICATE, issued.getCertificate()));
     in.out().println("Logged in as " + issued.getUser().getName() + " until " + WireTime.instant(issued.getExpiresAt()) + ".");
+    if (!issued.getUser().getLoginId().isEmpty()) {
+      in.out().println("The swarm renews the login at the provider until then.");
+    }
     in.out().println("Run 'docker context use " + context.name() + "', or give docker and swarmctl '--context " + context.name()
         + "'.");
   }

@@ -15,9 +15,11 @@ import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.Volume;
+import io.swarmd.api.v1.LoginRevocation;
 import io.swarmd.api.v1.PortRange;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.history.SpecDifference;
+import io.swarmd.model.time.WireTime;
 import io.swarmd.model.visibility.VisibleFields;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -116,6 +118,12 @@ final class Differences {
             : new Value(value, Optional.empty(), ""));
       } else if (field.isRepeated() && field.getMessageType() == PortRange.getDescriptor()) {
         fields.put(name, new Value(value, Optional.of(plain(value)), ""));
+      } else if (field.isRepeated() && field.getMessageType() == LoginRevocation.getDescriptor()) {
+        for (Object entry : (List<?>) value) {
+          LoginRevocation revocation = (LoginRevocation) entry;
+          fields.put("revocation " + revocation.getName(),
+              new Value(entry, Optional.of(WireTime.instant(revocation.getAt()).toString()), ""));
+        }
       } else if (field.isRepeated()) {
         List<?> parts = (List<?>) value;
         for (int i = 0; i < parts.size(); i++) {

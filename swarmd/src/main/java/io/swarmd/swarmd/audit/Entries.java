@@ -15,6 +15,7 @@ import io.swarmd.api.v1.AuditEvent;
 import io.swarmd.api.v1.LoginGrpc;
 import io.swarmd.api.v1.User;
 import io.swarmd.model.access.Policy;
+import io.swarmd.model.access.RenewedLogins;
 import io.swarmd.model.history.SpecDifference;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.time.WireTime;
@@ -27,6 +28,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Builds audit entries from a committed transaction alone, so that all managers get the same (docs/reference/teams/audit.md,
@@ -38,6 +40,7 @@ final class Entries {
   static final int MAX_FIELDS = 200;
   /** This call writes only to create the user CA, which is not the caller's action. */
   private static final String FIRST_LOGIN = LoginGrpc.getIssueUserCertificateMethod().getBareMethodName();
+  private static final Set<String> LOGIN_CALLS = Set.of(FIRST_LOGIN, LoginGrpc.getBeginLoginMethod().getBareMethodName());
 
   private Entries() {}
 
@@ -70,7 +73,8 @@ final class Entries {
     if (note.event().getAction() != AuditEvent.Action.CHANGE) {
       return List.of(event(note, transaction.version()));
     }
-    List<Change<?>> all = transaction.changes().stream().filter(change -> !AuditNote.isNoteChange(change)).toList();
+    List<Change<?>> all = transaction.changes().stream()
+        .filter(change -> !AuditNote.isNoteChange(change) && !isRecordOfLogin(change, note)).toList();
     Optional<Line> ofBackups = BackupEntries.describe(withAuthor(note, transaction.version()), all, transaction.after());
     if (ofBackups.isPresent()) {
       return List.of(ofBackups.get());
@@ -78,6 +82,12 @@ final class Entries {
     List<Change<?>> main = all.stream().filter(change -> !isBookkeeping(change)).toList();
     return (main.isEmpty() ? all : main).stream()
         .map(change -> describe(withAuthor(note, transaction.version()), change, transaction)).toList();
+  }
+
+  /** A login has its own entry, and a revocation shows in the policy. */
+  private static boolean isRecordOfLogin(Change<?> change, AuditNote note) {
+    return RenewedLogins.is(change.object())
+        || (change.id().equals(UpgradeGate.RECORD) && LOGIN_CALLS.contains(note.event().getCall()));
   }
 
   /** Whether this is a side effect of the user's change, such as a service's history. */

@@ -5,6 +5,7 @@ import io.swarmd.api.Secret;
 import io.swarmd.identity.certificate.NodeCredentials;
 import io.swarmd.identity.certificate.RootCertificates;
 import io.swarmd.identity.lock.UnlockKey;
+import io.swarmd.model.access.RenewedLogins;
 import io.swarmd.model.backup.RestoredRecords;
 import io.swarmd.raftstore.backup.BackupContents;
 import io.swarmd.raftstore.backup.BackupException;
@@ -43,6 +44,7 @@ public record BackupOrigin(Path file, UnlockKey key, boolean isDrill) implements
   /** No task of a drill may find the original's tasks on its networks. */
   private static Stored forDrill(Stored stored) {
     return switch (stored.object()) {
+      case Secret secret when RenewedLogins.is(secret) -> new Stored(Table.SECRET, RenewedLogins.forDrill(secret));
       case Secret secret -> new Stored(Table.SECRET, RestoredRecords.forDrill(secret));
       case Node node -> new Stored(Table.NODE, RestoredRecords.lost(node));
       default -> stored;

@@ -27,7 +27,7 @@ import io.swarmd.controlapi.forward.LeaderChannels;
 import io.swarmd.controlapi.home.LocalVolumesService;
 import io.swarmd.controlapi.home.VolumeHomesService;
 import io.swarmd.controlapi.home.VolumeNodes;
-import io.swarmd.controlapi.login.LoginService;
+import io.swarmd.controlapi.login.CurrentProvider;
 import io.swarmd.controlapi.plan.PlansService;
 import io.swarmd.controlapi.service.StackMountsService;
 import io.swarmd.controlapi.watch.WatchService;
@@ -194,7 +194,7 @@ final class ManagerParts implements AutoCloseable {
         historyStorage, new SwarmHistory.Sources(statuses, usage::list, usage.proxies()));
     this.features = List.of(routes, backups, homes, stacks, new AlertsFeature(new HttpWebhook(workers), board),
         new ImageCopiesFeature(imageCalls, new SecureRandom(), soleImages), new EvacuationsFeature(soleImages),
-        backups.ofImages(soleImages), new HistoryFeature(history));
+        backups.ofImages(soleImages), new HistoryFeature(history), new LoginsFeature(new CurrentProvider(longLived), workers));
     if (RECORDS_HISTORY) {
       history.start();
     }
@@ -227,7 +227,6 @@ final class ManagerParts implements AutoCloseable {
         enforcement,
         watches,
         new StackMountsService(longLived, store, group, workers, images),
-        new LoginService(longLived, store, group, workers),
         new ResourceAllocatorService(longLived, store, group, workers),
         new RootService(store),
         new NodeCertificateService(store, longLived, self.lateRenewal()),

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.ASN1String;
+import org.bouncycastle.asn1.DERPrintableString;
 import org.bouncycastle.asn1.DERUTF8String;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
@@ -28,9 +29,11 @@ import org.bouncycastle.asn1.x500.style.BCStyle;
 /** The CA of users who have logged in (docs/reference/teams/logins.md, 5.2). No node trusts it. */
 public final class UserAuthority {
 
-  private static final Duration VALIDITY = Duration.ofHours(12);
   private static final Duration ROOT_VALIDITY = Duration.ofDays(7300);
   private static final Duration BACKDATE = Duration.ofHours(1);
+  /** The attributes of the subject for these fields of {@link User}. */
+  private static final ASN1ObjectIdentifier LOGIN_ID = BCStyle.SERIALNUMBER;
+  private static final ASN1ObjectIdentifier LAST_REVOCATION = BCStyle.DN_QUALIFIER;
 
   private UserAuthority() {}
 
@@ -57,7 +60,13 @@ public final class UserAuthority {
     X500NameBuilder subject = new X500NameBuilder();
     user.getGroupsList().forEach(group -> subject.addRDN(BCStyle.OU, new DERUTF8String(group)));
     subject.addRDN(BCStyle.CN, new DERUTF8String(user.getName()));
-    Instant end = now.plus(VALIDITY).truncatedTo(ChronoUnit.SECONDS);
+    if (!user.getLoginId().isEmpty()) {
+      subject.addRDN(LOGIN_ID, new DERPrintableString(user.getLoginId()));
+    }
+    if (user.getLastRevocation() != 0) {
+      subject.addRDN(LAST_REVOCATION, new DERPrintableString(Long.toString(user.getLastRevocation())));
+    }
+    Instant end = now.plus(LoginCertificate.VALIDITY).truncatedTo(ChronoUnit.SECONDS);
     X509Certificate signed = CertificateProfile.user(request.publicKey(), subject.build(), now.minus(BACKDATE), end,
         root(ca), PrivateKeys.parse(ca.getKey().toByteArray()));
     return IssueUserCertificateResponse.newBuilder().setUser(user).setExpiresAt(WireTime.timestamp(end))
@@ -82,8 +91,11 @@ public final class UserAuthority {
       throw new IdentityException("your login is not valid before " + presented.getNotBefore().toInstant());
     }
     X500Name subject = X500Name.getInstance(presented.getSubjectX500Principal().getEncoded());
-    return User.newBuilder().setWay(User.Way.OIDC).setName(values(subject, BCStyle.CN).getFirst())
-        .addAllGroups(values(subject, BCStyle.OU)).build();
+    User.Builder user = User.newBuilder().setWay(User.Way.OIDC).setName(values(subject, BCStyle.CN).getFirst())
+        .addAllGroups(values(subject, BCStyle.OU));
+    values(subject, LOGIN_ID).forEach(user::setLoginId);
+    values(subject, LAST_REVOCATION).forEach(millis -> user.setLastRevocation(Long.parseLong(millis)));
+    return user.build();
   }
 
   private static boolean isSigned(X509Certificate presented, X509Certificate root) {

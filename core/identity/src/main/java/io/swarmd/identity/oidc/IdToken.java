@@ -20,6 +20,7 @@ import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A signed ID token (docs/reference/teams/logins.md, 5.1). Its methods throw {@code UNAUTHENTICATED} with the reason, and never
@@ -77,6 +78,12 @@ final class IdToken {
 
   Instant expiry() {
     return time("exp");
+  }
+
+  TokenOrigin origin() {
+    // Keycloak sends 0 if it does not know the time.
+    boolean hasTime = claims.path("auth_time").asLong() > 0;
+    return new TokenOrigin(claims.path("nonce").asText(""), hasTime ? Optional.of(time("auth_time")) : Optional.empty());
   }
 
   private Instant time(String claim) {

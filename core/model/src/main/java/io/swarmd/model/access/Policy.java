@@ -99,8 +99,7 @@ public final class Policy {
   }
 
   public Rights rightsOf(User user) {
-    // Removing the provider invalidates its logins.
-    return switch (user.getWay() == User.Way.OIDC && !message.hasOidc() ? User.Way.UNKNOWN : user.getWay()) {
+    return switch (isEndedLogin(user) ? User.Way.UNKNOWN : user.getWay()) {
       case UNKNOWN, UNRECOGNIZED -> new Rights(Optional.of(this), false, false, false, List.of());
       case VIEWER_LISTENER -> Rights.VIEWER;
       case TEAM_TASK -> new Rights(Optional.of(this), false, false, false,
@@ -111,6 +110,11 @@ public final class Policy {
             hasAny(message.getOperatorsList(), entries), hasAny(message.getViewersList(), entries), teamsOf(entries));
       }
     };
+  }
+
+  /** Removing the provider ends all logins. */
+  private boolean isEndedLogin(User user) {
+    return user.getWay() == User.Way.OIDC && (!message.hasOidc() || Revocations.isRevoked(message, user));
   }
 
   /** The entries that name the user. A name with a colon never counts as a group or a token: a certificate may have any name. */

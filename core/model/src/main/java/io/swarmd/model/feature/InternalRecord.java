@@ -15,6 +15,7 @@ import io.swarmd.api.v1.HostCertificate;
 import io.swarmd.api.v1.ImageBackupState;
 import io.swarmd.api.v1.PrunedImages;
 import io.swarmd.api.v1.ReleasedRoutes;
+import io.swarmd.api.v1.RenewedLogin;
 import io.swarmd.api.v1.RevisionContent;
 import io.swarmd.api.v1.ScheduledCommands;
 import io.swarmd.api.v1.ServiceVersions;
@@ -23,6 +24,7 @@ import io.swarmd.api.v1.SwarmBackupState;
 import io.swarmd.api.v1.WebhookSettings;
 import io.swarmd.api.v1.WebhookState;
 import io.swarmd.model.access.Policy;
+import io.swarmd.model.access.RenewedLogins;
 import io.swarmd.model.backup.BackupPolicies;
 import io.swarmd.model.backup.ImageBackupRecord;
 import io.swarmd.model.backup.SwarmBackupRecord;
@@ -102,6 +104,8 @@ public record InternalRecord(String key, Class<? extends Message> type, Optional
       secret(Webhook.SETTINGS, WebhookSettings.getDefaultInstance(),
           "the webhook: use 'swarmctl webhook set' or 'swarmctl webhook rm'").needs(Need.WEBHOOK),
       secret(Webhook.STATE, WebhookState.getDefaultInstance(), "the alert queue: use 'swarmctl webhook rm'").needs(Need.WEBHOOK),
+      secret(RenewedLogins.PREFIX, RenewedLogin.getDefaultInstance(),
+          "the login of a user: use 'swarmctl access revoke'").needs(Need.RENEWED_LOGINS),
       immutable(RELEASE_ID, Visibility.ADMINS, "the record that keeps older managers out: it cannot be changed"),
       immutable(AUDIT_ID, Visibility.NOBODY, "part of the audit log: see 'swarmctl audit'"),
       // Last, as its prefix matches all the others.

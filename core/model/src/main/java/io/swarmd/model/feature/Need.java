@@ -69,6 +69,12 @@ public record Need(Release release, String feature) {
 
   public static final Need STACK_BACKUPS = new Need(Release.SEVENTH, "a backup of a stack, of a directory or in pause mode");
 
+  /** An older leader would not renew it, and would accept it after the provider has removed its user. */
+  public static final Need RENEWED_LOGINS = new Need(Release.SEVENTH, "a renewed login");
+
+  /** An older manager would still accept these logins. */
+  public static final Need REVOCATIONS = new Need(Release.SEVENTH, "ending a user's logins");
+
   /** An older leader would write to it, and prune it. */
   public static final Need READ_ONLY_TARGET = new Need(Release.FIFTH, "a read-only backup target");
 
@@ -116,6 +122,9 @@ public record Need(Release release, String feature) {
   }
 
   private static Optional<Need> ofPolicy(AccessPolicy policy) {
+    if (policy.getRevocationsCount() > 0) {
+      return Optional.of(REVOCATIONS);
+    }
     OidcProvider oidc = policy.getOidc();
     List<TeamQuota> quotas = policy.getTeamsList().stream().map(Team::getQuota).toList();
     return Stream.of(Map.entry("oidc.client_secret", !oidc.getClientSecret().isEmpty()),

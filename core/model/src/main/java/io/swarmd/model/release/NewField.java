@@ -21,6 +21,7 @@ import io.swarmd.api.TaskStatus;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.Volume;
 import io.swarmd.api.VolumePublishStatus;
+import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.CountChange;
 import io.swarmd.api.v1.DoorKeys;
@@ -151,6 +152,7 @@ public record NewField(FieldDescriptor field, Release since, MixedVersionAction 
       write(VolumeRun.getDescriptor(), "together", Release.SEVENTH),
       write(VolumeRun.getDescriptor(), "fetched", Release.SEVENTH),
       write(VolumeRun.getDescriptor(), "is_test", Release.SEVENTH),
+      write(AccessPolicy.getDescriptor(), "revocations", Release.SEVENTH),
       drop(Task.getDescriptor(), "gate", Release.SEVENTH, "a readiness gate"));
 
   private static final Map<Descriptor, List<NewField>> GATED =

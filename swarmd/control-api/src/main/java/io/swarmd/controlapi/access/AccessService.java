@@ -1,8 +1,10 @@
 package io.swarmd.controlapi.access;
 
 import io.grpc.stub.StreamObserver;
+import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.v1.AccessGrpc;
+import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.ApplyPolicyRequest;
 import io.swarmd.api.v1.ApplyPolicyResponse;
 import io.swarmd.api.v1.GetPolicyRequest;
@@ -11,6 +13,8 @@ import io.swarmd.api.v1.GetRightsRequest;
 import io.swarmd.api.v1.GetRightsResponse;
 import io.swarmd.api.v1.RemovePolicyRequest;
 import io.swarmd.api.v1.RemovePolicyResponse;
+import io.swarmd.api.v1.RevokeLoginsRequest;
+import io.swarmd.api.v1.RevokeLoginsResponse;
 import io.swarmd.api.v1.TeamQuota;
 import io.swarmd.api.v1.TestDeploymentRequest;
 import io.swarmd.api.v1.TestDeploymentResponse;
@@ -22,6 +26,7 @@ import io.swarmd.model.access.MemberRules;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.PolicyRisks;
 import io.swarmd.model.access.PolicyRules;
+import io.swarmd.model.access.Revocations;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.node.WebLogin;
 import io.swarmd.proto.CallingUser;
@@ -51,6 +56,9 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
 
   /** Limit of objects in one test, whose calls one worker makes in a row. */
   private static final int MAX_TESTED = 1000;
+
+  /** As in ID tokens. */
+  private static final int MAX_NAME_LENGTH = 256;
 
   private final Environment environment;
   private final Calls calls;
@@ -90,7 +98,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
         }
         List<String> warnings = warnings(policy, snapshot);
         return CompletableFuture.completedFuture(tx -> {
-          store(tx, policy);
+          store(tx, withStoredRevocations(policy, tx));
           return ApplyPolicyResponse.newBuilder().addAllWarnings(warnings).build();
         });
       };
@@ -134,6 +142,34 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
       warnings.add(broken.size() - MAX_LISTED + " more services break the rules of their teams");
     }
     return warnings;
+  }
+
+  /** A policy file does not have them, and must not bring logins back. */
+  private Policy withStoredRevocations(Policy policy, StoreView view) {
+    AccessPolicy.Builder message = policy.message().toBuilder().clearRevocations();
+    policies.in(view).ifPresent(stored -> message.addAllRevocations(stored.message().getRevocationsList()));
+    return new Policy(message.build());
+  }
+
+  @Override
+  public void revokeLogins(RevokeLoginsRequest request, StreamObserver<RevokeLoginsResponse> observer) {
+    calls.writeThen(observer, () -> {
+      String name = request.getUser();
+      if (name.isBlank() || name.length() > MAX_NAME_LENGTH || name.chars().anyMatch(Character::isISOControl)) {
+        throw Refusal.invalidArgument("the user must have 1 to " + MAX_NAME_LENGTH + " characters, and no control characters");
+      }
+      return _ -> CompletableFuture.completedFuture(tx -> revoke(name, tx));
+    }, response -> unconfirmed.get().thenApply(names -> response.toBuilder().addAllWarnings(unconfirmedWarning(names)).build()));
+  }
+
+  /** The policy holds the revocation, so every manager ends streams and sessions as it does for a role that was taken away. */
+  private RevokeLoginsResponse revoke(String name, Transaction tx) {
+    AccessPolicy policy = policies.in(tx).map(Policy::message).filter(AccessPolicy::hasOidc)
+        .orElseThrow(() -> Refusal.failedPrecondition("this swarm has no logins: its access policy lacks the key oidc"));
+    store(tx, new Policy(Revocations.with(policy, name, environment.now())));
+    List<Secret> renewed = List.copyOf(tx.find(Index.LOGIN_BY_USER, name));
+    renewed.forEach(login -> Records.delete(tx, Table.SECRET, login.getId()));
+    return RevokeLoginsResponse.newBuilder().setRenewedLogins(renewed.size()).build();
   }
 
   private static void store(Transaction tx, Policy policy) {
@@ -198,7 +234,8 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
     if (policies.in(state).isEmpty()) {
       throw Refusal.failedPrecondition("there is no policy, so every user has full access: apply one first");
     }
-    return named;
+    // The test is about the user's next login.
+    return named.toBuilder().setLastRevocation(Revocations.last(policies.in(state).get().message())).build();
   }
 
   @Override

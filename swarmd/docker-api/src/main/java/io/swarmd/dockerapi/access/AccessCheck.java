@@ -52,6 +52,7 @@ public final class AccessCheck extends Handler.Abstract {
 
   private final KnownPolicy policies;
   private final AuditReporter audit;
+  private final Logins logins;
   private final Callers callers;
   private final Step gateway;
   private final List<Step> forAdmins;
@@ -75,6 +76,7 @@ public final class AccessCheck extends Handler.Abstract {
     this.gateway = gateway;
     this.audit = audit;
     this.policies = policies;
+    this.logins = logins;
     this.callers = new Callers(policies, logins);
     this.forAdmins = forAdmins;
     this.ownTasks = ownTasks;
@@ -182,10 +184,12 @@ public final class AccessCheck extends Handler.Abstract {
       running.put(client, caller);
     }
     Optional<Scheduler.Task> expiry = caller.rights().policy().flatMap(_ -> closeAtExpiry(request, client));
+    Runnable stopWatching = logins.closeWithLogin(caller.user(), client);
     Request.addCompletionListener(request, failure -> {
       if (response.getStatus() != HttpStatus.SWITCHING_PROTOCOLS_101) {
         running.remove(client);
         expiry.ifPresent(Scheduler.Task::cancel);
+        stopWatching.run();
       }
     });
   }

@@ -12,6 +12,7 @@ import io.swarmd.api.v1.IssueUserCertificateRequest;
 import io.swarmd.api.v1.IssueUserCertificateResponse;
 import io.swarmd.api.v1.LoginGrpc;
 import io.swarmd.api.v1.User;
+import io.swarmd.dockerapi.cluster.LoginWatch;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Call;
 import io.swarmd.dockerapi.http.Failure;
@@ -34,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -91,7 +93,8 @@ public final class Logins extends Handler.Abstract {
     try {
       IssueUserCertificateResponse issued = managerWithLongTimeout().issueUserCertificate(IssueUserCertificateRequest.newBuilder()
           .setIdToken(call.body().path("idToken").asText()).setCsr(call.body().path("csr").asText())
-          .setAccessToken(call.body().path("accessToken").asText()).build());
+          .setAccessToken(call.body().path("accessToken").asText()).setNonce(call.body().path("nonce").asText())
+          .setRefreshToken(call.body().path("refreshToken").asText()).build());
       audit.loggedIn(issued.getUser().toBuilder().setAddress(call.client()).build(), CALL);
       return json(issued);
     } catch (StatusRuntimeException rejected) {
@@ -140,6 +143,11 @@ public final class Logins extends Handler.Abstract {
     } catch (CertificateEncodingException malformed) {
       throw new Failure(401, "the client certificate is malformed");
     }
+  }
+
+  /** Closes a connection when its user's login ends. The result stops that. */
+  public Runnable closeWithLogin(User user, EndPoint client) {
+    return LoginWatch.start(managers, user, client::isOpen, client::close);
   }
 
   private static Failure failure(StatusRuntimeException rejected) {

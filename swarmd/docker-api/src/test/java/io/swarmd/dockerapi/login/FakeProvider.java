@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /**
  * An OpenID Connect provider on the loopback address, with the device flow and the code flow with PKCE. It shows no form: the
@@ -68,6 +69,15 @@ public final class FakeProvider implements AutoCloseable {
   private KeyPair key;
   private int keyNumber;
   private int keyRequests;
+  /** By the refresh tokens that are valid. */
+  private final Map<String, Grant> grants = new HashMap<>();
+  private final Map<String, Map<String, Object>> accounts = new HashMap<>();
+  private boolean issuesRefreshTokens;
+  private int refreshes;
+  private Predicate<String> isRegistered = _ -> true;
+  private boolean isDown;
+
+  private record Grant(String email, long authenticatedAt) {}
 
   public FakeProvider() throws IOException {
     user("alice@example.org", "shop-devs");
@@ -107,6 +117,37 @@ public final class FakeProvider implements AutoCloseable {
   /** Sets who logs in from now on. */
   public synchronized void user(String email, String... groups) {
     user = Map.of("sub", "id-" + email, "email", email, "email_verified", true, "groups", List.of(groups));
+    accounts.put(email, user);
+  }
+
+  /** The user's refresh tokens stop working. */
+  public synchronized void remove(String email) {
+    accounts.remove(email);
+  }
+
+  /** From now on, logins get a refresh token, which works once, and ID tokens that last a few seconds. */
+  public synchronized void issueRefreshTokens() {
+    issuesRefreshTokens = true;
+  }
+
+  /** A refresh token of a login that the user makes now. */
+  public synchronized String refreshTokenOf(String email) {
+    return (String) withRefreshToken(claims(), new Grant(email, Instant.now().getEpochSecond())).get("refresh_token");
+  }
+
+  /** Counts the successful ones. */
+  public synchronized int refreshes() {
+    return refreshes;
+  }
+
+  /** Other redirect URIs get an error page. */
+  public synchronized void register(Predicate<String> redirectUris) {
+    isRegistered = redirectUris;
+  }
+
+  /** While it is down, it responds with status 503. */
+  public synchronized void setDown(boolean down) {
+    isDown = down;
   }
 
   /** The next requests for a token or a code get these errors, such as {@code authorization_pending} or {@code access_denied}. */
@@ -139,7 +180,7 @@ public final class FakeProvider implements AutoCloseable {
   public synchronized Map<String, Object> claims() {
     Map<String, Object> claims = new HashMap<>(user);
     long now = Instant.now().getEpochSecond();
-    claims.putAll(Map.of("iss", issuer(), "aud", CLIENT_ID, "iat", now, "exp", now + 3600));
+    claims.putAll(Map.of("iss", issuer(), "aud", CLIENT_ID, "iat", now, "exp", now + (issuesRefreshTokens ? 4 : 3600)));
     switch (dialect) {
       case GOOGLE, GITLAB -> claims.remove("groups");
       case ENTRA -> {
@@ -185,6 +226,10 @@ public final class FakeProvider implements AutoCloseable {
       String path = call.getRequestURI().getPath();
       Map<String, String> form = form(call.getRequestMethod().equals("POST")
           ? new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8) : call.getRequestURI().getRawQuery());
+      if (isDown || (path.equals("/authorize") && !isRegistered.test(form.get("redirect_uri")))) {
+        call.sendResponseHeaders(isDown ? 503 : 400, -1);
+        return;
+      }
       if (path.equals("/authorize") && CLIENT_ID.equals(form.get("client_id"))) {
         call.getResponseHeaders().set("Location", authorize(form));
         call.sendResponseHeaders(302, -1);
@@ -237,7 +282,8 @@ public final class FakeProvider implements AutoCloseable {
 
   private String authorize(Map<String, String> form) {
     boolean valid = "code".equals(form.get("response_type")) && form.containsKey("code_challenge");
-    String result = !valid ? "error=invalid_request" : errors.isEmpty() ? "code=" + newCode(form) : "error=" + errors.remove();
+    String result = !valid ? "error=invalid_request" : "none".equals(form.get("prompt")) ? "error=login_required"
+        : errors.isEmpty() ? "code=" + newCode(form) : "error=" + errors.remove();
     return form.get("redirect_uri") + "?" + result + "&state="
         + URLEncoder.encode(form.getOrDefault("state", ""), StandardCharsets.UTF_8);
   }
@@ -245,6 +291,9 @@ public final class FakeProvider implements AutoCloseable {
   private Map<String, ?> redeem(Map<String, String> form) {
     if (!errors.isEmpty()) {
       return Map.of("error", errors.remove());
+    }
+    if ("refresh_token".equals(form.get("grant_type"))) {
+      return refresh(form.get("refresh_token"));
     }
     boolean device = "urn:ietf:params:oauth:grant-type:device_code".equals(form.get("grant_type"));
     Map<String, String> asked = codes.remove(form.get(device ? "device_code" : "code"));
@@ -259,7 +308,29 @@ public final class FakeProvider implements AutoCloseable {
     if (asked.containsKey("nonce")) {
       claims.put("nonce", asked.get("nonce"));
     }
+    if (issuesRefreshTokens) {
+      return withRefreshToken(claims, new Grant((String) user.get("email"), Instant.now().getEpochSecond()));
+    }
     return Map.of("access_token", accessToken(), "token_type", "Bearer", "id_token", token(claims));
+  }
+
+  private Map<String, ?> refresh(String token) {
+    Grant grant = grants.remove(token);
+    if (grant == null || !accounts.containsKey(grant.email())) {
+      return Map.of("error", "invalid_grant");
+    }
+    refreshes++;
+    Map<String, Object> claims = claims();
+    claims.putAll(accounts.get(grant.email()));
+    return withRefreshToken(claims, grant);
+  }
+
+  private Map<String, ?> withRefreshToken(Map<String, Object> claims, Grant grant) {
+    claims.put("auth_time", grant.authenticatedAt());
+    String refreshToken = UUID.randomUUID().toString();
+    grants.put(refreshToken, grant);
+    return Map.of("access_token", "of-" + claims.get("sub"), "token_type", "Bearer", "id_token", token(claims),
+        "refresh_token", refreshToken);
   }
 
   private static boolean isVerified(Map<String, String> asked, Map<String, String> form) {

@@ -1,11 +1,9 @@
 package io.swarmd.web.access;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.swarmd.api.v1.BeginLoginRequest;
 import io.swarmd.api.v1.CheckIdTokenRequest;
 import io.swarmd.api.v1.CheckIdTokenResponse;
 import io.swarmd.api.v1.GetLoginProviderRequest;
@@ -13,24 +11,25 @@ import io.swarmd.api.v1.LoginGrpc;
 import io.swarmd.api.v1.LoginProvider;
 import io.swarmd.api.v1.OidcProvider;
 import io.swarmd.api.v1.User;
+import io.swarmd.dockerapi.cluster.LoginWatch;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Call;
 import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.http.OutboundClient;
+import io.swarmd.http.oauth.CodeFlow;
+import io.swarmd.http.oauth.ProviderClient;
+import io.swarmd.http.oauth.ProviderRejection;
+import io.swarmd.http.oauth.Tokens;
 import io.swarmd.model.access.Policy;
-import io.swarmd.model.digest.Sha256;
 import java.io.IOException;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -52,7 +51,6 @@ final class ProviderLogin {
   private static final Duration LOGIN_TIMEOUT = Duration.ofMinutes(10);
   private static final long RESPONSE_TIMEOUT_SECONDS = 30;
   private static final int MAX_CONCURRENT = 16;
-  private static final JsonMapper JSON = new JsonMapper();
 
   private final Managers managers;
   private final WebStreams streams;
@@ -93,12 +91,12 @@ final class ProviderLogin {
     }
   }
 
-  /** The secrets of one login. They are bound to its cookie, provider and redirect URI. */
-  private record Attempt(String state, String nonce, String verifier) {}
-
-  private Attempt attempt(String cookie, OidcProvider provider, String redirect) {
+  /** The secrets of a login are bound to its cookie, provider and redirect URI. */
+  private CodeFlow flow(String cookie, OidcProvider provider, String redirect) {
     String all = String.join("\n", cookie, provider.getIssuer(), provider.getClientId(), redirect);
-    return new Attempt(signatures.sign("state\n" + all), signatures.sign("nonce\n" + all), signatures.sign("verifier\n" + all));
+    String noncePrefix = cookie.substring(cookie.lastIndexOf('.') + 1);
+    return new CodeFlow(redirect, signatures.sign("state\n" + all), noncePrefix + signatures.sign("nonce\n" + all),
+        signatures.sign("verifier\n" + all));
   }
 
   private Policy policy() {
@@ -131,21 +129,14 @@ final class ProviderLogin {
     OidcProvider settings = policy().message().getOidc();
     String redirect = redirect(call);
     LoginProvider provider = endpoints(settings);
-    String endpoint = provider.getAuthorizationEndpoint();
+    String cookie =
+        Instant.now().plus(LOGIN_TIMEOUT).getEpochSecond() + "." + UserSessions.randomText() + "." + provider.getNoncePrefix();
     try {
-      OutboundClient.address(endpoint); // the browser goes there
+      return new Reply.File("application/json", cookie(signatures.cookie(), cookie, LOGIN_TIMEOUT),
+          bytes(JsonNodeFactory.instance.objectNode().put("url", flow(cookie, settings, redirect).url(provider)) + "\n"));
     } catch (IOException unusable) {
-      throw new Failure(502, "the provider has no usable authorization_endpoint: " + unusable.getMessage());
+      throw new Failure(502, unusable.getMessage());
     }
-    String cookie = Instant.now().plus(LOGIN_TIMEOUT).getEpochSecond() + "." + UserSessions.randomText();
-    Attempt attempt = attempt(cookie, settings, redirect);
-    String query = new TreeMap<>(Map.of("response_type", "code", "client_id", provider.getClientId(), "redirect_uri", redirect,
-        "scope", String.join(" ", provider.getScopesList()), "state", attempt.state, "nonce", attempt.nonce,
-        "code_challenge", Sha256.base64Url(attempt.verifier), "code_challenge_method", "S256")).entrySet().stream()
-        .map(field -> field.getKey() + "=" + URLEncoder.encode(field.getValue(), StandardCharsets.UTF_8))
-        .collect(Collectors.joining("&"));
-    return new Reply.File("application/json", cookie(signatures.cookie(), cookie, LOGIN_TIMEOUT),
-        bytes(JsonNodeFactory.instance.objectNode().put("url", endpoint + (endpoint.contains("?") ? "&" : "?") + query) + "\n"));
   }
 
   private Reply finish(Call call) {
@@ -154,61 +145,62 @@ final class ProviderLogin {
     String redirect = redirect(call);
     User anonymous = User.newBuilder().setAddress(call.client()).build();
     String cookie = UserSessions.value(call.header("Cookie"), signatures.cookie());
-    Attempt attempt = attempt(cookie, settings, redirect);
+    CodeFlow flow = flow(cookie, settings, redirect);
+    Map<String, String> response = call.body().propertyStream().filter(field -> !field.getValue().isNull())
+        .collect(Collectors.toMap(Map.Entry::getKey, field -> field.getValue().asText()));
     // Only a cookie from begin() has a matching state, so its time is safe to parse afterwards.
-    if (!MessageDigest.isEqual(bytes(attempt.state), bytes(call.body().path("state").asText()))
-        || Instant.now().getEpochSecond() >= Long.parseLong(cookie.substring(0, cookie.indexOf('.')))) {
+    if (!flow.isOwn(response) || Instant.now().getEpochSecond() >= Long.parseLong(cookie.substring(0, cookie.indexOf('.')))) {
       throw reject(anonymous, 401, "this login was not started in this browser, or is older than 10 minutes: log in again");
     }
-    if (call.body().hasNonNull("error")) {
-      throw reject(anonymous, 401, "the provider rejects the login: " + error(call.body()));
-    }
-    CheckIdTokenResponse checked;
+    User user;
     try {
-      CheckIdTokenRequest tokens = redeem(endpoints(settings), call.body().path("code").asText(), redirect, attempt, anonymous);
-      checked = leader().checkIdToken(tokens);
+      user = admitted(redeem(endpoints(settings), flow, response, anonymous), flow.nonce(), policy, call.client());
     } catch (StatusRuntimeException refused) {
       throw refused.getStatus().getCode() != Status.Code.UNAUTHENTICATED ? refused
           : reject(anonymous, 401, String.valueOf(refused.getStatus().getDescription()));
     }
-    User user = checked.getUser().toBuilder().setAddress(call.client()).build();
-    WebCaller caller = new WebCaller(user, Optional.of(policy));
-    if (!caller.rights().isKnown()) {
-      throw reject(user, 403, caller.rejectionMessage() + (checked.getMissingGroups().isEmpty() ? ""
-          : ": " + checked.getMissingGroups()));
-    }
     UserSessions sessions = streams.sessions();
     sessions.end(sessions.ticket(call));
     streams.audit().loggedIn(user, "web page");
-    String[] ticket = sessions.begin(user, settings, Instant.now()).split("\\.", 2);
-    return new Reply.File("application/json", cookie(sessions.cookie(), ticket[0], Sessions.MAX_AGE),
-        bytes(JsonNodeFactory.instance.objectNode().put(UserSessions.KEY, ticket[1]) + "\n"));
+    String ticket = sessions.begin(user, settings, Instant.now());
+    LoginWatch.start(managers, user, () -> sessions.has(ticket), () -> sessions.end(ticket));
+    String[] parts = ticket.split("\\.", 2);
+    return new Reply.File("application/json", cookie(sessions.cookie(), parts[0], Sessions.MAX_AGE),
+        bytes(JsonNodeFactory.instance.objectNode().put(UserSessions.KEY, parts[1]) + "\n"));
   }
 
-  /** Exchanges the code for tokens. */
-  private CheckIdTokenRequest redeem(LoginProvider provider, String code, String redirect, Attempt attempt, User anonymous) {
-    try (OutboundClient client = new OutboundClient(provider.getCaCertificates())) {
-      JsonNode reply = JSON.readTree(client.post(provider.getTokenEndpoint(), OutboundClient.asClient(provider, Map.of(
-          "grant_type", "authorization_code", "code", code, "redirect_uri", redirect,
-          "code_verifier", attempt.verifier))).body());
-      if (reply.hasNonNull("error")) {
-        throw reject(anonymous, 401, "the provider rejects the login: " + error(reply));
-      }
-      if (!reply.path("id_token").isTextual()) {
-        throw new Failure(502, "the provider's response has no id_token");
-      }
-      return CheckIdTokenRequest.newBuilder().setIdToken(reply.path("id_token").asText()).setNonce(attempt.nonce)
-          .setAccessToken(reply.path("access_token").asText("")).build();
-    } catch (JsonProcessingException malformed) {
-      throw new Failure(502, "the provider's token_endpoint did not return JSON");
-    } catch (IOException unreached) {
-      throw new Failure(502, "the provider cannot be reached: " + unreached.getMessage());
+  private Tokens redeem(LoginProvider provider, CodeFlow flow, Map<String, String> response, User anonymous) {
+    try (ProviderClient client = new ProviderClient(provider)) {
+      return flow.redeem(client, response);
+    } catch (ProviderRejection rejection) {
+      throw reject(anonymous, 401, rejection.getMessage());
+    } catch (IOException unusable) {
+      throw new Failure(502, "the provider cannot be used: " + unusable.getMessage());
     }
   }
 
-  private static String error(JsonNode reply) {
-    String more = reply.path("error_description").asText("");
-    return OutboundClient.shown(reply.path("error").asText() + (more.isEmpty() ? "" : " (" + more + ")"));
+  /** The user of the tokens, who must have a role. */
+  private User admitted(Tokens tokens, String nonce, Policy policy, String address) {
+    CheckIdTokenResponse checked = leader().checkIdToken(CheckIdTokenRequest.newBuilder().setIdToken(tokens.idToken())
+        .setNonce(nonce).setAccessToken(tokens.accessToken()).build());
+    WebCaller caller = new WebCaller(checked.getUser().toBuilder().setAddress(address).build(), Optional.of(policy));
+    if (!caller.rights().isKnown()) {
+      throw reject(caller.user(), 403, caller.rejectionMessage() + (checked.getMissingGroups().isEmpty() ? ""
+          : ": " + checked.getMissingGroups()));
+    }
+    if (tokens.refreshToken().isEmpty()) {
+      return caller.user();
+    }
+    try {
+      return leader().beginLogin(BeginLoginRequest.newBuilder().setIdToken(tokens.idToken()).setNonce(nonce)
+          .setAccessToken(tokens.accessToken()).setRefreshToken(tokens.refreshToken()).build())
+          .toBuilder().setAddress(address).build();
+    } catch (StatusRuntimeException failed) {
+      if (failed.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
+        throw failed;
+      }
+      return caller.user(); // the leader is of a release that renews no logins
+    }
   }
 
   private Failure reject(User user, int status, String reason) {

@@ -4,6 +4,7 @@ import io.swarmd.api.v1.OidcProvider;
 import io.swarmd.api.v1.User;
 import io.swarmd.dockerapi.http.Call;
 import io.swarmd.model.access.Policy;
+import io.swarmd.model.access.Revocations;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -94,7 +95,12 @@ final class UserSessions {
   /** A session is valid only for the provider that issued it: at another provider, the same name may be another person. */
   synchronized Optional<User> user(String ticket, Policy policy, Instant now) {
     return Optional.ofNullable(sessions.get(ticket))
-        .filter(session -> now.isBefore(session.end) && session.provider.equals(policy.message().getOidc())).map(Session::user);
+        .filter(session -> now.isBefore(session.end) && session.provider.equals(policy.message().getOidc())).map(Session::user)
+        .filter(user -> !Revocations.isRevoked(policy.message(), user));
+  }
+
+  synchronized boolean has(String ticket) {
+    return sessions.containsKey(ticket);
   }
 
   void endAll() {

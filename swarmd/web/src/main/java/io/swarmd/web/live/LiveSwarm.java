@@ -60,7 +60,8 @@ public final class LiveSwarm implements AutoCloseable {
       }
       Rights rights = caller.rights();
       return new Reader(rights.seesAll() && !rights.admin() && rights.teams().isEmpty()
-          ? User.newBuilder().setWay(User.Way.VIEWER_LISTENER).build() : caller.user().toBuilder().clearAddress().build(),
+          ? User.newBuilder().setWay(User.Way.VIEWER_LISTENER).build()
+          : caller.user().toBuilder().clearAddress().clearLoginId().build(),
           caller.rules());
     }
   }

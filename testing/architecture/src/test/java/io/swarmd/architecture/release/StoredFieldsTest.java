@@ -14,6 +14,7 @@ import io.swarmd.api.v1.DoorKeys;
 import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.HostCertificate;
 import io.swarmd.api.v1.PrunedImages;
+import io.swarmd.api.v1.RenewedLogin;
 import io.swarmd.api.v1.ScheduledCommands;
 import io.swarmd.api.v1.ServiceVersions;
 import io.swarmd.api.v1.StatusReason;
@@ -56,7 +57,8 @@ class StoredFieldsTest {
       Map.entry(SwarmBackupState.getDescriptor(), Release.FOURTH),
       Map.entry(VolumeBackupState.getDescriptor(), Release.FOURTH),
       Map.entry(WebhookSettings.getDescriptor(), Release.FOURTH),
-      Map.entry(WebhookState.getDescriptor(), Release.FOURTH));
+      Map.entry(WebhookState.getDescriptor(), Release.FOURTH),
+      Map.entry(RenewedLogin.getDescriptor(), Release.SEVENTH));
 
   @Test
   void everyStoredFieldDeclaresItsFirstRelease() {
