@@ -28,8 +28,9 @@ public final class OutdatedProcesses {
   static final Duration SETTLE_TIME = Duration.ofSeconds(15);
 
   private static final List<String> PROGRAM_DIRECTORIES = List.of("/usr/bin", "/usr/sbin", "/usr/local/bin", "/usr/local/sbin");
-  /** An executable mapping of an installed file. Java deletes the libraries that it has unpacked elsewhere, right after loading. */
-  private static final Pattern CODE = Pattern.compile("\\S+ ..x. \\S+ \\S+ \\d+ +(/(?:usr|lib|lib64|s?bin)/.*?)( \\(deleted\\))?");
+  /** An executable mapping of an installed file. Java deletes the libraries that it unpacks elsewhere after loading them. */
+  private static final Pattern CODE =
+      Pattern.compile("\\S+ ..x. \\S+ \\S+ \\d+ +(/(?:usr|lib|lib64|s?bin)/.*?)( \\(deleted\\))?");
 
   /** @param name as the kernel has it, cut to 15 characters */
   public record Running(long pid, String name) {}
@@ -52,9 +53,11 @@ public final class OutdatedProcesses {
   /** While files are being replaced, the result is the previous one. */
   public synchronized List<Running> find(Instant now) {
     Map<String, Instant> changedAt = modificationTimes();
-    boolean hasChanged = !changedAt.equals(scannedAt) || outdated.stream().anyMatch(old -> Files.notExists(directoryOf(old.pid())));
+    boolean hasChanged = !changedAt.equals(scannedAt)
+        || outdated.stream().anyMatch(old -> Files.notExists(directoryOf(old.pid())));
     // The clock may have been set back since a change.
-    boolean hasSettled = changedAt.values().stream().allMatch(time -> Duration.between(time, now).abs().compareTo(SETTLE_TIME) >= 0);
+    boolean hasSettled =
+        changedAt.values().stream().allMatch(time -> Duration.between(time, now).abs().compareTo(SETTLE_TIME) >= 0);
     if (hasChanged && hasSettled) {
       outdated = processes().stream().filter(watched).filter(this::hasReplacedCode).toList();
       scannedAt = changedAt;

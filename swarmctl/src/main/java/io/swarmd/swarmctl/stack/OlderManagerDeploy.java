@@ -131,7 +131,7 @@ final class OlderManagerDeploy {
     return request.getApply().getOptions().getDryRun();
   }
 
-  /** Has the managers try all calls. Empty if they lack the test, or the stack is too large for it; each call is still validated. */
+  /** Has the managers try all calls. Empty if they lack that test or the stack is too large; each call is still validated. */
   private List<TestedObject> test() {
     List<ServiceSpec> specs = DeployRequests.specs(request).stream().map(DeployRequests::withPlaceholder).toList();
     for (ServiceSpec spec : specs) {

@@ -68,7 +68,9 @@ class SmallServersSoakTest {
     System.out.println(stage.getDisplayName() + ": " + FIRST.attempt("""
         for name in java dockerd containerd haproxy mariadbd php-fpm; do
           kib=0
-          for pid in $(pgrep $name); do kib=$((kib + $(sed -n 's/^Pss: *\\([0-9]*\\) kB/\\1/p' /proc/$pid/smaps_rollup) + 0)); done
+          for pid in $(pgrep $name); do
+            kib=$((kib + $(sed -n 's/^Pss: *\\([0-9]*\\) kB/\\1/p' /proc/$pid/smaps_rollup) + 0))
+          done
           printf '%s %s MiB, ' $name $((kib >> 10))
         done""").text());
   }

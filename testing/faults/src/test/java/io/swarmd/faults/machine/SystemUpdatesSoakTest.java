@@ -35,7 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SystemUpdatesSoakTest {
 
   private static final List<String> NAMES = List.of("m1", "m2", "m3");
-  private static final List<Machine> SERVERS = List.of(new Machine(1, Map.of()), new Machine(2, Map.of()), new Machine(3, Map.of()));
+  private static final List<Machine> SERVERS =
+      List.of(new Machine(1, Map.of()), new Machine(2, Map.of()), new Machine(3, Map.of()));
   private static final ManualPage ROUTES = new ManualPage("docs/services/routes.md");
   private static final String DAEMON = "systemctl show -P InvocationID swarmd";
   private static final String TASKS = "docker stack ps -q -f desired-state=running shop | sort";
@@ -48,7 +49,8 @@ class SystemUpdatesSoakTest {
       cd /srv/debs
       publish() {
         dpkg-deb -Znone -b /tmp/package $1.deb; rm -r /tmp/package
-        { dpkg-deb -f $1.deb; printf 'Filename: %s\\nSize: %s\\nSHA256: %.64s\\n\\n' $1.deb $(stat -c %s $1.deb) "$(sha256sum < $1.deb)"
+        { dpkg-deb -f $1.deb
+          printf 'Filename: %s\\nSize: %s\\nSHA256: %.64s\\n\\n' $1.deb $(stat -c %s $1.deb) "$(sha256sum < $1.deb)"
         } >> Packages
       }
       newer() { dpkg-deb -R $1_*.deb /tmp/package; sed -i '/^Version:/s/$/+1/' /tmp/package/DEBIAN/control; publish $1-newer; }
@@ -114,7 +116,8 @@ class SystemUpdatesSoakTest {
   @Test
   @Order(3)
   void anUnattendedUpdateReplacesOnlyTheProxies() {
-    type("cd shop; echo 'services: {proxy: {x-route: shop.example.com}}' > compose.override.yaml; swarmctl stack deploy --wait shop");
+    type("cd shop; echo 'services: {proxy: {x-route: shop.example.com}}' > compose.override.yaml; "
+        + "swarmctl stack deploy --wait shop");
     LAPTOP.run(PUBLISH + "newer libc6; newer libssl3; newer haproxy");
     final List<String> daemons = onAll(DAEMON);
     final String tasks = type(TASKS);
@@ -154,8 +157,10 @@ class SystemUpdatesSoakTest {
     assertThat(type("""
         swarmctl node reboot --yes m1 m2 m3 2>&1 | while IFS= read -r line; do
           echo "$line"
-          [[ $line != *'waiting for another package manager'* ]] || ssh root@m2 -n '[ ! -p /run/slow ] || { : > /run/slow; rm /run/slow; }'
-        done""")).containsSubsequence("m2: waiting for another package manager", "m2: moving its tasks", "The nodes were rebooted");
+          [[ $line != *'waiting for another package manager'* ]] ||
+            ssh root@m2 -n '[ ! -p /run/slow ] || { : > /run/slow; rm /run/slow; }'
+        done"""))
+        .containsSubsequence("m2: waiting for another package manager", "m2: moving its tasks", "The nodes were rebooted");
 
     assertThat(busy.run("dpkg-query -W -f '${db:Status-Status}' slow")).isEqualTo("installed");
     await().atMost(Machine.TIMEOUT).untilAsserted(() -> assertThat(status()).contains("No problems"));
