@@ -89,8 +89,13 @@ class LoginAcrossReleasesTest {
   private static void join(Path socket, DockerDrivenNode leader) {
     await().atMost(Waits.WAIT_TIMEOUT.multipliedBy(3)).until(() -> Files.exists(socket));
     String address = "127.0.0.1:" + Ports.free();
-    DockerDrivenNode.at("unix://" + socket, "", "swarm", "join", "--token", leader.output("swarm", "join-token", "-q", "manager"),
-        "--advertise-addr", address, "--listen-addr", address, leader.address()).orFail();
+    String token = leader.output("swarm", "join-token", "-q", "manager");
+    DockerDrivenNode.CommandResult join = DockerDrivenNode.at("unix://" + socket, "", "swarm", "join", "--token", token,
+        "--advertise-addr", address, "--listen-addr", address, leader.address());
+    // The command waits for 20 s, and a release without its start-up cache may need longer on a busy machine.
+    if (!join.err().contains("will continue in the background")) {
+      join.orFail();
+    }
     await().until(() -> leader.output("node", "ls", "--format", "{{.Hostname}} {{.Status}} {{.ManagerStatus}}")
         .contains("old Ready Reachable"));
   }
