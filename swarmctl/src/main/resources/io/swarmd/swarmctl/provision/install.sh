@@ -30,6 +30,13 @@ when_unlocked() {
   done
 }
 
+# apt blocks shutdowns while it installs, but systemd before 257 ignores that for root. A failed check is no obstacle.
+await_package_manager() {
+  local last_error
+  ! has apt-get || when_unlocked apt-get -qq check || [[ ! $last_error =~ $package_lock_error ]] ||
+    fail "a package manager is still running: $last_error"
+}
+
 # May wait for minutes, so an upgrade does it before it checks the quorum. One broken repository does not matter if the others
 # have the packages.
 update_lists() {

@@ -23,13 +23,6 @@ write_note() {
 
 remove_note() { rm -f "$notes-$1"; }
 
-# apt blocks shutdowns while it installs, but systemd before 257 ignores that for root. A failure of the check itself is no obstacle.
-await_package_manager() {
-  local last_error
-  ! has apt-get || when_unlocked apt-get -qq check || [[ ! $last_error =~ $package_lock_error ]] ||
-    fail "a package manager is still running: $last_error"
-}
-
 # Replies with a refusal, as the client cannot tell a failure from the connection's end.
 reboot_machine() {
   local output
