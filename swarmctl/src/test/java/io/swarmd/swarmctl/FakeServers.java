@@ -40,6 +40,7 @@ final class FakeServers {
       }
       update_lists() { [ ! -e "$server/offline" ] || fail 'no network'; }
       verify_package() { :; }
+      await_package_manager() { :; }
       install_packages() { tail -n 1 "$upload" > "$server/version"; }
       program_version() { reply version "swarmd $(cat "$server/version")"; }
       resume() { reply state active; }
