@@ -155,6 +155,7 @@ public final class Agent implements AutoCloseable {
     features.handle(ToCase.DRIVER, (request, answer) ->
         answer.write(storage.call(request.getDriver()).exceptionally(ControllerCalls::failed).join().toByteArray()));
     storage.onChange(this::describeAgain);
+    features.onDescribeAgain(this::describeAgain);
   }
 
   /** Starts without waiting for anything; see {@link #start(CompletableFuture)}. */

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -47,6 +48,8 @@ public final class NodeFeatures {
   private volatile Supplier<Map<String, String>> labels = Map::of;
   private volatile Supplier<List<String>> outdatedPrograms = List::of;
   private volatile Predicate<String> keptVolumes = _ -> false;
+  private volatile BooleanSupplier startingContainers = () -> false;
+  private volatile Runnable describeAgain = () -> {};
 
   public NodeFeatures(DispatcherConnections managers) {
     this.managers = managers;
@@ -119,6 +122,25 @@ public final class NodeFeatures {
   /** Adds the programs that run replaced files to each description of the node. */
   public void reportOutdatedPrograms(Supplier<List<String>> source) {
     outdatedPrograms = source;
+  }
+
+  /** Has the agent describe the node now. Before there is an agent, this is not needed. */
+  public void describeAgain() {
+    describeAgain.run();
+  }
+
+  void onDescribeAgain(Runnable action) {
+    describeAgain = action;
+  }
+
+  /** Sets the source of {@link #isStartingContainers}. */
+  public void reportStartingContainers(BooleanSupplier source) {
+    startingContainers = source;
+  }
+
+  /** Whether standalone containers with a restart policy may still wait for their cluster networks. */
+  public boolean isStartingContainers() {
+    return startingContainers.getAsBoolean();
   }
 
   /** Sets the test for {@link #keepsVolume}. */

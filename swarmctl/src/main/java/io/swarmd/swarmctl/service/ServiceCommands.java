@@ -19,6 +19,7 @@ import io.swarmd.api.UpdateServiceResponse;
 import io.swarmd.api.v1.AdviseOnServiceRequest;
 import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.model.constraint.UnknownLabels;
+import io.swarmd.model.engine.PluginRuntime;
 import io.swarmd.model.feature.Need;
 import io.swarmd.model.label.AdviceRule;
 import io.swarmd.model.mount.ServiceMounts;
@@ -123,7 +124,7 @@ public final class ServiceCommands {
         2, row -> row.service.getId(), row -> Output.json(VisibleFields.of(row.service)))
         .column("ID", row -> row.service.getId())
         .column("Name", row -> row.service.getSpec().getAnnotations().getName())
-        .column("Image", row -> row.service.getSpec().getTask().getContainer().getImage())
+        .column("Image", row -> PluginRuntime.imageOrPlugin(row.service.getSpec().getTask()))
         .column("Replicas", row -> Replicas.text(row.service, row.status))
         .wide()
         .column("Mode", Row::mode)

@@ -10,6 +10,8 @@ import io.swarmd.api.Resources;
 import io.swarmd.api.Service;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.UpdateStatus;
+import io.swarmd.api.plugin.PluginSpec;
+import io.swarmd.model.engine.PluginRuntime;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.scaling.ScalingText;
@@ -77,7 +79,9 @@ final class ServiceDetails {
   private static void template(Columns details, Service service, Names names) {
     TaskSpec task = service.getSpec().getTask();
     ContainerSpec container = task.getContainer();
-    details.section("Template").section(" Container").property("  Image", container.getImage());
+    details.section("Template");
+    PluginRuntime.read(task).ifPresentOrElse(plugin -> plugin(details, plugin),
+        () -> details.section(" Container").property("  Image", container.getImage()));
     details.optional("  Command", container.getCommandList().stream().map(part -> '"' + part + '"')
         .collect(Collectors.joining(" ")));
     details.optional("  Args", container.getArgsCount() == 0 ? "" : container.getArgsList().toString());
@@ -99,6 +103,12 @@ final class ServiceDetails {
     if (task.hasLogDriver()) {
       logDriver(details, task.getLogDriver());
     }
+  }
+
+  private static void plugin(Columns details, PluginSpec plugin) {
+    details.section(" Plugin").property("  Remote", plugin.getRemote()).optional("  Name", plugin.getName())
+        .property("  Enabled", !plugin.getDisabled())
+        .optional("  Env", plugin.getEnvCount() == 0 ? "" : plugin.getEnvList().toString());
   }
 
   private static void resources(Columns details, String title, boolean present, Resources resources) {

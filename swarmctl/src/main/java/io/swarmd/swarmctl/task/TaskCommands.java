@@ -9,6 +9,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.v1.WaitingTask;
 import io.swarmd.model.container.TaskGpus;
+import io.swarmd.model.engine.PluginRuntime;
 import io.swarmd.model.task.ShownTask;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.visibility.VisibleFields;
@@ -82,7 +83,7 @@ public final class TaskCommands {
         .state("Last State", row -> row.task.getStatus().getState().name(), row -> row.task.getStatus().getTimestamp())
         .column("Node", row -> row.names.node(row.task.getNodeId()))
         .wide()
-        .column("Image", row -> row.task.getSpec().getContainer().getImage())
+        .column("Image", row -> PluginRuntime.imageOrPlugin(row.task.getSpec()))
         .column("Ports", row -> PortText.published(row.task.getStatus().getPortStatus().getPortsList()))
         .column("Error", row -> ShownTask.error(row.task, row.names::isDown, row.now));
     private static final Filters<ListTasksRequest.Filters.Builder, Row> FILTERS = TaskFilters.of(Row::task, Row::names);

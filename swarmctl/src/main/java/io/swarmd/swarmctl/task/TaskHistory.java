@@ -4,6 +4,7 @@ import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.model.container.TaskGpus;
+import io.swarmd.model.engine.PluginRuntime;
 import io.swarmd.model.task.ShownTask;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
@@ -64,7 +65,7 @@ public final class TaskHistory {
       2, row -> row.task.getId(), row -> row.data.waiting.json(VisibleFields.of(row.task)))
       .column("ID", row -> row.task.getId())
       .column("Name", row -> (row.earlier ? " \\_ " : "") + row.name() + row.data.roles.mark(row.task))
-      .column("Image", row -> row.task.getSpec().getContainer().getImage())
+      .column("Image", row -> PluginRuntime.imageOrPlugin(row.task.getSpec()))
       .column("Node", row -> row.data.names.node(row.task.getNodeId()))
       .column("Desired State", row -> StateWord.of(row.task.getDesiredState()))
       .state("Current State", row -> StateWord.of(row.task.getStatus().getState()),

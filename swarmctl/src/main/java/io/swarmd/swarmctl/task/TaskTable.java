@@ -2,6 +2,7 @@ package io.swarmd.swarmctl.task;
 
 import io.swarmd.api.Task;
 import io.swarmd.model.container.TaskGpus;
+import io.swarmd.model.engine.PluginRuntime;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.swarmctl.command.Invocation;
@@ -29,7 +30,7 @@ public final class TaskTable {
         .sorted(Comparator.comparing(Task::getSlot, Long::compareUnsigned)
             .thenComparing(task -> WireTime.instant(task.getMeta().getCreatedAt()), Comparator.reverseOrder()))
         .forEach(task -> table.line(cells(hasGpus, task.getId(), task.getServiceAnnotations().getName() + roles.mark(task),
-            Long.toUnsignedString(task.getSlot()), task.getSpec().getContainer().getImage(),
+            Long.toUnsignedString(task.getSlot()), PluginRuntime.imageOrPlugin(task.getSpec()),
             task.getDesiredState().name(), lastState(in, task), names.node(task.getNodeId()),
             String.join(",", TaskGpus.of(task)))));
     table.print(in.out(), in.terminalWidth());

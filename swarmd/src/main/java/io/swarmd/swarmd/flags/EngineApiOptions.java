@@ -6,6 +6,7 @@ import io.swarmd.dockerapi.http.HttpEndpoint.Listener;
 import io.swarmd.dockerapi.http.InheritedSocket;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.transport.HostAndPort;
+import io.swarmd.model.address.IpAddress;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
@@ -17,6 +18,10 @@ import picocli.CommandLine.Option;
 
 /** Flags for the Docker API: its addresses and allowed clients. The certificate flags have the same names as dockerd's. */
 public final class EngineApiOptions {
+
+  /** Docker's text. */
+  public static final String INVALID_DEFAULT_ADDRESS =
+      "default advertise address must be a non-zero IP address or network interface (without a port number)";
 
   private static final String UNIX = "unix://";
   private static final String TCP = "tcp://";
@@ -36,6 +41,10 @@ public final class EngineApiOptions {
       description = "Group that may use the Docker API socket")
   String group = "";
 
+  @Option(names = "--swarm-default-advertise-addr", paramLabel = "IP|INTERFACE",
+      description = "Address to advertise if 'docker swarm init' or 'join' has no --advertise-addr")
+  String defaultAdvertiseAddress = "";
+
   @Option(names = "--tlsverify",
       description = "Use TLS and verify the certificates of docker clients and browsers on TCP")
   boolean tlsVerify;
@@ -52,6 +61,24 @@ public final class EngineApiOptions {
 
   public boolean isEnabled() {
     return !listen.isEmpty();
+  }
+
+  /** Empty if it is not set. */
+  public String defaultAdvertiseAddress() {
+    return defaultAdvertiseAddress;
+  }
+
+  private void checkDefaultAdvertiseAddress() {
+    if (defaultAdvertiseAddress.isEmpty()) {
+      return;
+    }
+    if (!isEnabled()) {
+      throw new InvalidOption("--swarm-default-advertise-addr needs --listen-engine-api: otherwise use --advertise-remote-api");
+    }
+    boolean hasPort = defaultAdvertiseAddress.contains(":") && IpAddress.parse(defaultAdvertiseAddress).isEmpty();
+    if (hasPort || ListenAddress.isWildcard(defaultAdvertiseAddress)) {
+      throw new InvalidOption("--swarm-default-advertise-addr: " + INVALID_DEFAULT_ADDRESS);
+    }
   }
 
   /** Whether clients with a certificate can connect from other machines. */
@@ -78,6 +105,7 @@ public final class EngineApiOptions {
   void check(String engineAddress) {
     checkGroup();
     checkLimited();
+    checkDefaultAdvertiseAddress();
     listen.stream().map(EngineApiOptions::resolveAddress).forEach(address -> {
       if (canonicalPath(address).equals(canonicalPath(engineAddress))) {
         throw new InvalidOption("--listen-engine-api: " + address + " is where this node's Docker Engine is expected: "

@@ -353,6 +353,11 @@ public final class Node implements AutoCloseable {
     return agent.ready();
   }
 
+  /** Whether standalone containers with a restart policy may still wait for their cluster networks. */
+  public boolean isStartingContainers() {
+    return executor instanceof DeferredExecutor late && late.isSearching() || features.isStartingContainers();
+  }
+
   /** Connects containers that users create by hand to the cluster's networks. */
   public NetworkAdmission admission() {
     return new NetworkAdmission(agent, identity.current().nodeId());

@@ -8,6 +8,7 @@ import static io.swarmd.swarmd.swarmmode.RememberedAddresses.hostOf;
 import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.text.PastedText;
+import io.swarmd.swarmd.flags.EngineApiOptions;
 import io.swarmd.swarmd.flags.KnownAddress;
 import io.swarmd.swarmd.flags.ListenAddress;
 import java.net.Inet4Address;
@@ -64,6 +65,21 @@ final class AddressFlags {
     }
     chosen = taken;
     return flags();
+  }
+
+  /**
+   * The address of {@code --swarm-default-advertise-addr}; empty if that is not set. An interface may appear after the daemon's
+   * start, so it is looked up only now.
+   */
+  static String resolveDefault(String addressOrInterface) {
+    if (addressOrInterface.isEmpty()) {
+      return "";
+    }
+    String host = host(addressOrInterface);
+    if (IpAddress.parse(host).isEmpty()) {
+      throw Failure.invalid(EngineApiOptions.INVALID_DEFAULT_ADDRESS + ": this machine has no interface " + addressOrInterface);
+    }
+    return host;
   }
 
   /** The listen address when the client gave none: a daemon started with a single address does not listen on all of them. */

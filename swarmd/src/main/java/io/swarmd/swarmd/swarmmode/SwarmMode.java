@@ -53,10 +53,15 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
 
   /** Enough time to free some disk space, and long enough for a readable log. */
   private static final Duration RESTART_DELAY = Duration.ofSeconds(10);
+  /** How long after the daemon's start requests about containers may wait. */
+  private static final Duration CONTAINER_START_TIMEOUT = Duration.ofSeconds(30);
 
   private final DaemonArguments arguments;
   private final Path directory;
   private final AddressFlags addresses;
+  private final long startedAt = System.nanoTime();
+  /** Whether the daemon started as a member of a swarm. */
+  private volatile boolean resumesNode;
   private volatile LocalNodeState state = new Inactive();
   /** Why the swarm that the command line wants to restore did not start; no client would get this message. */
   private final CompletableFuture<String> restorationFailure = new CompletableFuture<>();
@@ -88,6 +93,7 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
         return swarm;
       }
     }
+    swarm.resumesNode = found instanceof DirectoryState.Member;
     if (!(found instanceof DirectoryState.Empty) || options.entersSwarm()) {
       swarm.keepStarting(flags, found instanceof DirectoryState.Damaged(String message) ? message : "", Duration.ZERO);
     }
@@ -132,6 +138,18 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
       }
     }
     return NodeLife.super.nextChange();
+  }
+
+  @Override
+  public boolean isStartingContainers() {
+    if (!resumesNode || System.nanoTime() - startedAt > CONTAINER_START_TIMEOUT.toNanos()) {
+      return false;
+    }
+    return switch (state) {
+      case Starting starting -> starting.lastError().isEmpty();
+      case Running running -> running.node().isStartingContainers();
+      default -> false;
+    };
   }
 
   @Override
@@ -270,7 +288,8 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
   @Override
   public String found(Founding founding) {
     // Validate before anything is stopped.
-    String advertised = addresses.isSetByDaemon() ? founding.advertiseAddress() : MachineAddress.toAdvertise(founding);
+    String requested = orDefault(founding.advertiseAddress());
+    String advertised = addresses.isSetByDaemon() || !requested.isEmpty() ? requested : MachineAddress.toAdvertise(founding);
     List<String> flags = RequestFlags.of(founding, addresses.choose(
         founding.listenAddress(), advertised, founding.dataPathAddress()));
     // A manager that continues alone restarts from its own data; its tasks keep running.
@@ -281,7 +300,14 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
   @Override
   public void join(Joining joining) {
     enter(RequestFlags.of(joining, addresses.choose(
-        joining.listenAddress(), joining.advertiseAddress(), joining.dataPathAddress())), ClientTimeout.JOINING);
+        joining.listenAddress(), orDefault(joining.advertiseAddress()), joining.dataPathAddress())), ClientTimeout.JOINING);
+  }
+
+  private String orDefault(String advertiseAddress) {
+    if (!advertiseAddress.isEmpty()) {
+      return advertiseAddress;
+    }
+    return AddressFlags.resolveDefault(arguments.with(List.of()).engineApi.defaultAdvertiseAddress());
   }
 
   /** Starts a node, and waits until the managers have admitted it. */

@@ -12,6 +12,8 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.Volume;
 import io.swarmd.identity.lock.KeyLock;
 import io.swarmd.identity.remote.KnownManager;
+import io.swarmd.model.engine.PluginRuntime;
+import io.swarmd.model.network.NetworkDrivers;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.volume.DriverName;
 import io.swarmd.store.ReplicatedLog.Stored;
@@ -83,10 +85,17 @@ record Report(Path directory, EngineSwarm swarm) {
           .map(volume -> DriverName.plain(volume.getSpec().getDriver().getName()))
               .distinct().sorted().collect(Collectors.joining(", ")));
     }
-    String plugins = all(Service.class).stream().filter(service -> service.getSpec().getTask().hasGeneric())
-        .map(service -> service.getSpec().getAnnotations().getName()).collect(Collectors.joining(", "));
-    if (!plugins.isEmpty()) {
-      lines.add("services that are plugins stay as they are, and can only be removed: " + plugins);
+    String unknown = all(Service.class).stream().map(Service::getSpec)
+        .filter(spec -> spec.getTask().hasGeneric() && !PluginRuntime.isUsedBy(spec.getTask()))
+        .map(spec -> spec.getAnnotations().getName()).collect(Collectors.joining(", "));
+    if (!unknown.isEmpty()) {
+      lines.add("services with a runtime other than container or plugin are kept, but no node can run them: " + unknown);
+    }
+    String global = all(Network.class).stream().filter(NetworkDrivers::hasGlobalDriver)
+        .map(network -> network.getSpec().getAnnotations().getName()).collect(Collectors.joining(", "));
+    if (!global.isEmpty()) {
+      lines.add("no new task can start in networks whose third-party driver has global scope: first move their services to "
+          + "overlay networks: " + global);
     }
     return lines.stream();
   }

@@ -96,7 +96,7 @@ public final class DeferredExecutor implements TaskExecutor {
   }
 
   /** Whether the search for the Engine continues. */
-  boolean isSearching() {
+  public boolean isSearching() {
     return search.isAlive();
   }
 

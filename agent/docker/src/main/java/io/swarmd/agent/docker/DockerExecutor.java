@@ -4,8 +4,8 @@ import com.github.dockerjava.api.model.Container;
 import io.swarmd.agent.NodeFeatures;
 import io.swarmd.agent.docker.engine.ContainerEvents;
 import io.swarmd.agent.docker.engine.Engine;
+import io.swarmd.agent.docker.engine.EngineEvents;
 import io.swarmd.agent.docker.engine.EngineInfo;
-import io.swarmd.agent.docker.engine.NetworkEvents;
 import io.swarmd.agent.docker.engine.RecentAnswers;
 import io.swarmd.agent.docker.image.ImageExchange;
 import io.swarmd.agent.docker.move.KeptVolumes;
@@ -15,6 +15,7 @@ import io.swarmd.agent.docker.move.VolumeMoves;
 import io.swarmd.agent.docker.move.VolumeSteps;
 import io.swarmd.agent.docker.plugin.EngineNames;
 import io.swarmd.agent.docker.plugin.NetworkPlugin;
+import io.swarmd.agent.docker.pluginservice.PluginTasks;
 import io.swarmd.agent.docker.request.NetworkRequest;
 import io.swarmd.agent.docker.request.TaskContainer;
 import io.swarmd.agent.docker.request.TaskLabels;
@@ -35,6 +36,7 @@ import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.OpenConnection.ToCase;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.engine.PluginRuntime;
 import io.swarmd.model.expansion.PayloadTemplates;
 import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.sticky.Sticky;
@@ -67,7 +69,10 @@ public final class DockerExecutor implements TaskExecutor {
   private final Engine engine;
   private final EngineInfo engineInfo;
   private final DockerExecutorContext context;
-  private final Optional<NetworkEvents> networkEvents;
+  private final Optional<EngineEvents> networkEvents;
+  private final boolean isPodman;
+  private final PluginTasks pluginTasks;
+  private volatile Optional<EngineEvents> pluginEvents = Optional.empty();
   /** The node as described by its Engine, later as known to the managers; used to fill in templates. */
   private volatile NodeDescription description = NodeDescription.getDefaultInstance();
   /** Name servers for containers whose task does not set any. Read again whenever the node is described. */
@@ -83,6 +88,7 @@ public final class DockerExecutor implements TaskExecutor {
       Optional<DockerSocket> socket, Optional<Path> files) {
     this.engine = engine;
     this.engineInfo = new EngineInfo(engine, threads);
+    this.isPodman = EngineInfo.isPodman(engine);
     this.nodeLabel = Map.of(TaskLabels.NODE_ID, nodeId);
     ContainerEvents events = new ContainerEvents(
         engine, TaskLabels.NODE_ID + "=" + nodeId, TaskLabels.TASK_ID, threads, this::engineIsBack);
@@ -90,7 +96,7 @@ public final class DockerExecutor implements TaskExecutor {
     this.context = new DockerExecutorContext(
         engine, events, threads, new LocalNetworks(engine), taskFiles, plugin,
         prepared.flatMap(networks -> taskFiles.map(kept -> new PreparedNetworks(networks, kept))),
-        EngineInfo.isPodman(engine), socket,
+        isPodman, socket,
         files.filter(folder -> engine.isOnThisMachine()).flatMap(this::openImages), new RecentAnswers<>(),
         new VolumeMoves(engine),
         new ContainerDefaults(engine, nodeId, () -> description.getResources().getMemoryBytes()),
@@ -98,8 +104,9 @@ public final class DockerExecutor implements TaskExecutor {
         files.filter(_ -> engine.isOnThisMachine()).map(images -> new MountedDisks(images.resolveSibling("disks"))), known);
     plugin.ifPresent(serving -> serving.listen(events::wakeUp));
     plugin.ifPresent(serving -> events.onLost(serving::onEngineUnavailable));
-    networkEvents = plugin.map(serving -> new NetworkEvents(
+    networkEvents = plugin.map(serving -> EngineEvents.ofNetworks(
         engine, threads, container -> serving.onNetworksChanged(container).ifPresent(events::wakeUp)));
+    pluginTasks = new PluginTasks(engine, events, threads);
     events.setLiveRestore(engineInfo::hasLiveRestore);
     events.listen();
   }
@@ -231,6 +238,13 @@ public final class DockerExecutor implements TaskExecutor {
   public DockerExecutor register(NodeFeatures features, TaskNetworks networks) {
     features.measureEngineDisks(engineInfo::dataDirectories);
     features.withAttachments(this::setAttachments);
+    context.plugin().ifPresent(plugin -> features.reportStartingContainers(plugin::isStartingContainers));
+    if (!isPodman) {
+      pluginEvents = Optional.of(EngineEvents.ofPlugins(engine, threads, () -> {
+        pluginTasks.onPluginChanged();
+        features.describeAgain();
+      }));
+    }
     setImages(networks.images(new ManagersImages(features.managers())));
     setVolumes(new ManagersVolumes(features.managers()));
     images().map(networks::images).ifPresent(
@@ -291,6 +305,13 @@ public final class DockerExecutor implements TaskExecutor {
       known.add(task.getId());
       return new PreparedAttachment(task, context.prepared().get(), context, () -> Optional.ofNullable(attachments));
     }
+    if (PluginRuntime.isUsedBy(task.getSpec())) {
+      if (isPodman) {
+        throw new IllegalArgumentException("Podman has no managed plugins: constrain the service to nodes with Docker Engine");
+      }
+      known.add(task.getId());
+      return pluginTasks.controller(task);
+    }
     Task expanded = EngineNames.withDefaultDns(TaskTemplates.expand(task, description), names);
     TaskContainer wanted = context.networked(TaskContainer.of(
         context.socket().map(socket -> socket.mountedBy(expanded)).orElse(expanded), context.plugin().isPresent()));
@@ -326,7 +347,8 @@ public final class DockerExecutor implements TaskExecutor {
   public void close() {
     engineInfo.close();
     context.events().close();
-    networkEvents.ifPresent(NetworkEvents::close);
+    networkEvents.ifPresent(EngineEvents::close);
+    pluginEvents.ifPresent(EngineEvents::close);
     context.plugin().ifPresent(NetworkPlugin::close);
     context.images().ifPresent(ImageExchange::close);
     context.moves().close();
@@ -362,6 +384,7 @@ public final class DockerExecutor implements TaskExecutor {
       if (context.plugin().isPresent()) {
         context.networks().sweep();
       }
+      pluginTasks.sweep(known);
     } catch (RuntimeException failure) {
       log.warn("cannot clean up containers or networks of unknown tasks: {}", failure.getMessage());
     }

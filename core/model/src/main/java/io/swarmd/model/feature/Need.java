@@ -23,6 +23,7 @@ import io.swarmd.model.files.Upload;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.label.Label;
+import io.swarmd.model.network.NetworkDrivers;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.release.Release;
@@ -93,6 +94,8 @@ public record Need(Release release, String feature) {
       case Service service -> ofLabels((Service) before, service.getSpec());
       case Network network when !NetworkTraits.encrypted((Network) before) && getsWireGuard(network, engines) ->
           third("WireGuard for network " + network.getSpec().getAnnotations().getName());
+      case Network network when !((Network) before).hasSpec() && hasThirdPartyDriver(network) ->
+          Optional.of(new Need(Release.SEVENTH, "the driver of network " + network.getSpec().getAnnotations().getName()));
       case Secret secret when isLogin(secret) && !isLogin((Secret) before) ->
           third("registry login " + secret.getSpec().getAnnotations().getName());
       case Secret secret when secret.getSpec().hasDriver() && !((Secret) before).getSpec().hasDriver() ->
@@ -135,6 +138,10 @@ public record Need(Release release, String feature) {
             Map.entry("quota.addresses", quotas.stream().anyMatch(quota -> quota.getAddresses() > 0)))
         .filter(Map.Entry::getValue).findFirst().map(key -> new Need(Release.FOURTH, key.getKey() + " in the access policy"))
         .or(() -> third("an access policy"));
+  }
+
+  private static boolean hasThirdPartyDriver(Network network) {
+    return NetworkDrivers.isThirdParty(network.getSpec().getDriverConfig().getName());
   }
 
   private static Optional<Need> third(String feature) {

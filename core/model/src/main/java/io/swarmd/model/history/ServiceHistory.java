@@ -99,7 +99,7 @@ public final class ServiceHistory {
       back.setReplicated(current.getReplicated());
     }
     back.getTaskBuilder().setForceUpdate(current.getTask().getForceUpdate());
-    if (current.getTask().getContainer().hasPullOptions()) {
+    if (current.getTask().getContainer().hasPullOptions() && !version.getTask().hasGeneric()) {
       back.getTaskBuilder().getContainerBuilder().setPullOptions(current.getTask().getContainer().getPullOptions());
     }
     return UnversionedLabels.copyFrom(current, back.build());

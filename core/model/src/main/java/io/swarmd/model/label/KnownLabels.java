@@ -28,6 +28,7 @@ import io.swarmd.model.label.Label.Target;
 import io.swarmd.model.log.PastTasks;
 import io.swarmd.model.loss.NodeLossLabel;
 import io.swarmd.model.network.FixedAddresses;
+import io.swarmd.model.network.NetworkDrivers;
 import io.swarmd.model.node.DiskLabels;
 import io.swarmd.model.node.ExecutorFailure;
 import io.swarmd.model.node.ManagerCondition;
@@ -245,6 +246,7 @@ public final class KnownLabels {
       reported(DiskLabels.FULL, "why it has no disk space for new tasks"),
       reported(EngineApi.LABEL, "the API version of its Engine"),
       reported(NodeRequirement.RUNTIMES, "the runtimes of its Engine"),
+      reported(NetworkDrivers.LABEL, "the network plugins of its Engine, with their scopes"),
       reported(NodeRequirement.GPUS, "how many GPUs it has"),
       reported(NodeDevices.GPUS, "which GPUs it has"),
       reported(NodeDevices.FILES, "its device files"),

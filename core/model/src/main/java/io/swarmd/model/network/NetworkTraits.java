@@ -1,6 +1,8 @@
 package io.swarmd.model.network;
 
+import io.swarmd.api.Driver;
 import io.swarmd.api.EndpointSpec;
+import io.swarmd.api.IPAMOptions;
 import io.swarmd.api.Network;
 import io.swarmd.api.NetworkAttachmentConfig;
 import io.swarmd.api.NetworkSpec;
@@ -36,6 +38,12 @@ public final class NetworkTraits {
     String asked = network.getSpec().getDriverConfig().getName();
     String driver = allocated.isEmpty() ? asked : allocated;
     return driver.isEmpty() || driver.equals(OVERLAY);
+  }
+
+  /** The network with the allocation of one that each node creates itself: only the driver's name. */
+  public static Network allocatedAsNodeLocal(Network network) {
+    return network.toBuilder().setDriverState(Driver.newBuilder().setName(network.getSpec().getDriverConfig().getName()))
+        .setIpam(IPAMOptions.newBuilder().setDriver(Driver.getDefaultInstance())).build();
   }
 
   /** Whether it carries traffic for published ports; in old clusters only its name and label show that. */

@@ -13,6 +13,7 @@ import io.swarmd.api.NetworkSpec;
 import io.swarmd.model.address.AddressFamily;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
+import io.swarmd.model.network.NetworkDrivers;
 import io.swarmd.model.network.NetworkTraits;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -72,10 +73,11 @@ public final class NetworkRule {
   /** Takes the network's resources from the book. The caller adds the network to the book once it is stored. */
   public static Result allocate(Network network, Book book) {
     String driver = NetworkKind.driver(network.getSpec());
-    if (NetworkKind.nodeLocal(driver)) {
-      Network stored = network.toBuilder().setDriverState(Driver.newBuilder().setName(driver))
-          .setIpam(IPAMOptions.newBuilder().setDriver(Driver.getDefaultInstance())).build();
-      return new Result.Given(new AllocatedNetwork(stored, List.of(), List.of()));
+    if (NetworkDrivers.hasGlobalDriver(network)) {
+      return new Result.Denied(Lack.NOTHING, NetworkDrivers.globalScopeError(driver));
+    }
+    if (NetworkKind.nodeLocal(driver) || NetworkDrivers.isThirdParty(driver) && allocated(network)) {
+      return new Result.Given(new AllocatedNetwork(NetworkTraits.allocatedAsNodeLocal(network), List.of(), List.of()));
     }
     if (!driver.equals(NetworkKind.OVERLAY)) {
       return new Result.Denied(Lack.NOTHING, "network driver " + driver + " not found");

@@ -223,6 +223,9 @@ public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRot
 
     /** Returns the service with the current versions; empty if nothing changes. */
     static Optional<Service> updated(Service service, StoreView view) {
+      if (!service.getSpec().getTask().hasContainer()) {
+        return Optional.empty();
+      }
       Optional<String> stack = Optional.of(Stack.of(service.getSpec().getAnnotations())).filter(name -> !name.isEmpty());
       Predicate<Message> mayUse = usableBy(service.getSpec().getAnnotations(), view);
       ServiceSpec.Builder spec = service.getSpec().toBuilder();

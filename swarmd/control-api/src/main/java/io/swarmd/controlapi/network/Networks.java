@@ -23,6 +23,7 @@ import io.swarmd.model.address.AddressFamily;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
 import io.swarmd.model.id.ObjectId;
+import io.swarmd.model.network.NetworkDrivers;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.network.SubnetUse;
 import io.swarmd.store.StoreView;
@@ -30,7 +31,6 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.rules.HeldAddresses;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -77,8 +77,20 @@ public final class Networks {
           throw Refusal.alreadyExists("ingress network (" + ObjectNames.of(present) + ") is already present");
         });
       }
-      return CreateNetworkResponse.newBuilder().setNetwork(tx.create(Table.NETWORK, network)).build();
+      return CreateNetworkResponse.newBuilder().setNetwork(tx.create(Table.NETWORK, withCheckedDriver(network, tx))).build();
     };
+  }
+
+  /** Stores a third-party driver's network as allocated. That records its local scope, even if the driver's nodes leave. */
+  private static Network withCheckedDriver(Network network, StoreView view) {
+    String driver = network.getSpec().getDriverConfig().getName();
+    if (!NetworkDrivers.isThirdParty(driver)) {
+      return network;
+    }
+    NetworkDrivers.rejection(driver, view.all(Table.NODE)).ifPresent(why -> {
+      throw Refusal.invalidArgument(why);
+    });
+    return NetworkTraits.allocatedAsNodeLocal(network);
   }
 
   private static void check(NetworkSpec spec) {
@@ -122,21 +134,20 @@ public final class Networks {
     }
   }
 
-  /** Validates network drivers (control sheet, 8.2; with the errors of a Docker Engine without plugins). Pure. */
+  /** Validates network drivers (control sheet, 8.2). Pure. */
   private static final class DriverRules {
 
     private static final String OVERLAY = "overlay";
-    private static final Set<String> NETWORK_DRIVERS = Set.of(OVERLAY, "bridge", "host", "ipvlan", "macvlan");
     private static final String MTU = "com.docker.network.driver.mtu";
     /** Linux disables IPv6 on interfaces with a smaller MTU. */
     private static final int LEAST_IPV6_MTU = 1280;
-    private static final Set<String> ADDRESS_DRIVERS = Set.of("default");
+    private static final String ADDRESS_DRIVER = "default";
 
     private DriverRules() {}
 
     static void check(NetworkSpec spec) {
       if (spec.hasDriverConfig()) {
-        check(spec.getDriverConfig().getName(), NETWORK_DRIVERS);
+        requireName(spec.getDriverConfig().getName());
         if (spec.getIngress() && !spec.getDriverConfig().getName().equals(OVERLAY)) {
           throw Refusal.unimplemented("only overlay driver is currently supported for ingress network");
         }
@@ -149,16 +160,17 @@ public final class Networks {
         throw Refusal.invalidArgument(why);
       });
       if (spec.getIpam().hasDriver()) {
-        check(spec.getIpam().getDriver().getName(), ADDRESS_DRIVERS);
+        String name = spec.getIpam().getDriver().getName();
+        requireName(name);
+        if (!name.equals(ADDRESS_DRIVER)) {
+          throw Refusal.invalidArgument("plugin " + name + " not supported");
+        }
       }
     }
 
-    private static void check(String name, Set<String> known) {
+    private static void requireName(String name) {
       if (name.isEmpty()) {
         throw Refusal.invalidArgument("driver name: if driver is specified name is required");
-      }
-      if (!known.contains(name)) {
-        throw Refusal.invalidArgument("plugin " + name + " not supported");
       }
     }
   }

@@ -21,6 +21,7 @@ import io.swarmd.dockerapi.object.NetworkShapes;
 import io.swarmd.dockerapi.object.OverlayMembers;
 import io.swarmd.dockerapi.shape.Member;
 import io.swarmd.dockerapi.swarm.SwarmRefusal;
+import io.swarmd.model.network.NetworkDrivers;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -192,6 +193,9 @@ public final class Networks {
     if (PREDEFINED_NAMES.contains(name)) {
       throw new Failure(403, name + " is a pre-defined network and cannot be created");
     }
+    if (NetworkDrivers.isThirdParty(driver)) {
+      checkThirdParty(driver, isLocal);
+    }
     if (isLocal) {
       return engine.ask("POST", call.target(), Optional.of(call.body())).orElseThrow(() -> new Failure(501,
           "a network of the driver " + (driver.isEmpty() ? "bridge" : driver) + " belongs to one node: create it on that "
@@ -200,6 +204,17 @@ public final class Networks {
     String id = managers.control().createNetwork(
         CreateNetworkRequest.newBuilder().setSpec(NetworkRequest.read(call.body())).build()).getNetwork().getId();
     return new Reply.Json(201, JsonNodeFactory.instance.objectNode().put("Id", id).put("Warning", ""));
+  }
+
+  /** A node that knows no network of a swarm leaves local networks to its Engine. */
+  private void checkThirdParty(String driver, boolean isLocal) {
+    ThirdPartyDrivers drivers = new ThirdPartyDrivers(managers, engine);
+    if (!isLocal || !known().isEmpty()) {
+      drivers.rejectGlobalScope(driver);
+    }
+    if (!isLocal) {
+      drivers.awaitReport(driver);
+    }
   }
 
   /** Outside a manager, Docker rejects this one call with 403, and all others about the cluster with 503. */

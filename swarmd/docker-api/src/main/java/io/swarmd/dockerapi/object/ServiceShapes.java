@@ -25,6 +25,7 @@ import io.swarmd.dockerapi.shape.FieldLocation;
 import io.swarmd.dockerapi.shape.Member;
 import io.swarmd.dockerapi.shape.Shape;
 import io.swarmd.dockerapi.shape.Words;
+import io.swarmd.model.engine.PluginRuntime;
 import java.util.List;
 
 /** JSON of services (engine sheet, 5.3, 5.4 and 5.6). */
@@ -128,6 +129,13 @@ public final class ServiceShapes {
           .filter(name -> Member.find(mode, name).isPresent()).toList();
       if (given.size() > 1) {
         throw new BodyFault("must specify only one service mode");
+      }
+      if (PluginRuntime.isUsedBy(spec.getTask())) {
+        if (!given.isEmpty() && !given.contains("Global")) {
+          throw new BodyFault("plugins must not use replicated mode or run as jobs: omit Mode, or use Global");
+        }
+        spec.setGlobal(spec.getGlobal());
+        return;
       }
       if (given.isEmpty() && !place.knows(JOBS_SINCE) && (spec.hasReplicatedJob() || spec.hasGlobalJob())) {
         return;

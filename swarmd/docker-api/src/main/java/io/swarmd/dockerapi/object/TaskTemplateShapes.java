@@ -19,6 +19,7 @@ import io.swarmd.dockerapi.shape.FieldLocation;
 import io.swarmd.dockerapi.shape.Member;
 import io.swarmd.dockerapi.shape.Shape;
 import io.swarmd.dockerapi.shape.Words;
+import io.swarmd.model.engine.PluginRuntime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -70,7 +71,6 @@ final class TaskTemplateShapes {
 
   /** The template in a service; {@link #OF_TASK} lacks the runtime's name. */
   static final Shape OF_SERVICE = table().member(new Runtime(true))
-      .refused("PluginSpec", "this service runs containers")
       .refused("NetworkAttachmentSpec", "a service cannot be a network attachment").build();
   static final Shape OF_TASK = table().member(new Runtime(false)).build();
 
@@ -122,7 +122,7 @@ final class TaskTemplateShapes {
   }
 
   /**
-   * The runtime's name. Tasks run containers; network attachments are shown but cannot be created.
+   * The runtime's name. Tasks run containers or plugins; network attachments are shown but cannot be created.
    *
    * @param named whether to write the name for containers, too
    */
@@ -135,6 +135,7 @@ final class TaskTemplateShapes {
         json.putObject("NetworkAttachmentSpec").put("ContainerID", spec.getAttachment().getContainerId());
         json.put("Runtime", "attachment");
       } else if (spec.hasGeneric()) {
+        PluginRuntime.read(spec).ifPresent(plugin -> json.set(PluginShapes.FIELD, PluginShapes.SPEC.toJson(plugin)));
         json.put("Runtime", spec.getGeneric().getKind());
       } else if (named) {
         json.put("Runtime", "container");
@@ -146,12 +147,12 @@ final class TaskTemplateShapes {
       String runtime = Member.find(json, "Runtime").map(JsonNode::asText).orElse("");
       switch (runtime) {
         case "", "container" -> {
+          PluginShapes.requireNone(json, place);
           if (!((TaskSpec.Builder) builder).hasContainer()) {
             throw new BodyFault("mismatched Runtime and *Spec fields");
           }
         }
-        case "plugin" -> throw new BodyFault("services of the runtime plugin are not supported by swarmd: "
-            + "install plugins on the nodes themselves");
+        case PluginRuntime.KIND -> ((TaskSpec.Builder) builder).setGeneric(PluginShapes.read(json, place));
         case "attachment" -> throw new BodyFault("invalid Runtime \"attachment\": a service cannot be a network attachment");
         default -> throw new BodyFault("invalid TaskSpec: unknown Runtime \"" + runtime + "\"");
       }

@@ -58,10 +58,12 @@ final class ServiceRequest {
         if (!service.hasPreviousSpec()) {
           throw Failure.invalid("service does not have a previous spec");
         }
-        ContainerSpec before = service.getPreviousSpec().getTask().getContainer();
-        ContainerSpec.Builder container = spec.getTaskBuilder().getContainerBuilder().clearPullOptions();
-        if (before.hasPullOptions()) {
-          container.setPullOptions(before.getPullOptions());
+        if (spec.getTask().hasContainer()) {
+          ContainerSpec before = service.getPreviousSpec().getTask().getContainer();
+          ContainerSpec.Builder container = spec.getTaskBuilder().getContainerBuilder().clearPullOptions();
+          if (before.hasPullOptions()) {
+            container.setPullOptions(before.getPullOptions());
+          }
         }
       }
       default -> throw Failure.invalid("unsupported registryAuthFrom value: " + call.text("registryAuthFrom"));
@@ -105,14 +107,14 @@ final class ServiceRequest {
   }
 
   private static void put(ServiceSpec.Builder spec, String credentials) {
-    if (!credentials.isEmpty()) {
+    if (!credentials.isEmpty() && spec.getTask().hasContainer()) {
       spec.getTaskBuilder().getContainerBuilder().getPullOptionsBuilder().setRegistryAuth(credentials);
     }
   }
 
   private static ServiceSpec read(Call call, JsonNode body, ServiceSpec stored) {
     ServiceSpec spec = (ServiceSpec) ServiceShapes.SPEC.onto(stored, body, FieldLocation.body(call.version().minor()));
-    if (!spec.getTask().hasContainer()) {
+    if (!spec.getTask().hasContainer() && !spec.getTask().hasGeneric()) {
       throw Failure.invalid("mismatched Runtime and *Spec fields");
     }
     return spec;

@@ -55,6 +55,11 @@ public final class NodeGate implements NodeLife {
   }
 
   @Override
+  public boolean isStartingContainers() {
+    return node.isStartingContainers();
+  }
+
+  @Override
   public boolean isManagerStarting() {
     return node.isManagerStarting();
   }

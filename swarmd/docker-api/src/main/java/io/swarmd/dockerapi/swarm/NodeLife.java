@@ -99,6 +99,14 @@ public interface NodeLife {
     return new CompletableFuture<Void>().completeOnTimeout(null, 1, TimeUnit.SECONDS);
   }
 
+  /**
+   * Whether requests about containers should wait, because those with a restart policy have not been started yet. That ends soon
+   * after the daemon's start, even if no manager responds.
+   */
+  default boolean isStartingContainers() {
+    return false;
+  }
+
   /** True only for a running worker. Cheaper than {@link #standing}. */
   default boolean isWorker() {
     return false;

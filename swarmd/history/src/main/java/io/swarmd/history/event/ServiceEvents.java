@@ -135,7 +135,10 @@ final class ServiceEvents {
   private static ServiceSpec otherFields(ServiceSpec spec) {
     ServiceSpec.Builder other = ResolvedImages.without(spec).toBuilder().clearReplicated();
     other.getAnnotationsBuilder().removeLabels("com.docker.stack.image").removeLabels(ServiceOption.STOPPED.label());
-    other.getTaskBuilder().clearForceUpdate().getContainerBuilder().clearImage().clearPullOptions();
+    other.getTaskBuilder().clearForceUpdate();
+    if (spec.getTask().hasContainer()) {
+      other.getTaskBuilder().getContainerBuilder().clearImage().clearPullOptions();
+    }
     return other.build();
   }
 

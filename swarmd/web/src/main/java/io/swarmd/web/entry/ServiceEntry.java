@@ -13,6 +13,7 @@ import io.swarmd.api.TaskSpec;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.Rollout;
 import io.swarmd.api.v1.ScalingStatus;
+import io.swarmd.model.engine.PluginRuntime;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.scaling.ScalingText;
@@ -37,7 +38,7 @@ public final class ServiceEntry {
     ServiceSpec spec = service.getSpec();
     TaskSpec task = spec.getTask();
     Entry entry = Entry.of(spec.getAnnotations()).flag("foreign", isForeign)
-        .text("image", task.getContainer().getImage().replaceFirst("@sha256:.*", ""))
+        .text("image", PluginRuntime.imageOrPlugin(task).replaceFirst("@sha256:.*", ""))
         .text("mode", ServiceMode.of(service).name().toLowerCase(Locale.ROOT).replace('_', '-'))
         .number("replicas", spec.hasReplicatedJob() ? spec.getReplicatedJob().getMaxConcurrent()
             : spec.getReplicated().getReplicas())

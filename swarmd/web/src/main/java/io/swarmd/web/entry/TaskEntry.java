@@ -3,6 +3,7 @@ package io.swarmd.web.entry;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.model.container.TaskGpus;
+import io.swarmd.model.engine.PluginRuntime;
 import io.swarmd.model.reason.RunningMessage;
 import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.task.TaskStates;
@@ -29,7 +30,7 @@ public final class TaskEntry {
     TaskReason reason = status.getErr().isEmpty() ? RunningMessage.of(status).lastCause() : TaskReason.of(status);
     Matcher health = HEALTH_OUTPUT.matcher(reason.text());
     return summary(task).text("id", task.getId()).time("made", task.getMeta().getCreatedAt())
-        .text("image", task.getSpec().getContainer().getImage()).text("container", status.getContainer().getContainerId())
+        .text("image", PluginRuntime.imageOrPlugin(task.getSpec())).text("container", status.getContainer().getContainerId())
         .flag("oom", reason.isOutOfMemory()).text("health", health.find() ? health.group(1) : "")
         .texts("addresses", task.getNetworksList().stream().flatMap(network -> network.getAddressesList().stream())
             .map(address -> address.replaceFirst("/.*", "")).toList());

@@ -111,6 +111,8 @@ class AttachedContainersTest {
     node.stop();
     engine.begin();
     node.start();
+    await().atMost(Swarm.PATIENCE).until(() -> engine.docker("info").succeeded());
+    assertThat(docker("ps --format {{.Names}}").lines()).as("the first answer").contains("app", "other");
     awaitAddress("other", "app", "10.7.0.77");
 
     docker("swarm update --autolock");

@@ -176,9 +176,29 @@ public final class Engine implements AutoCloseable {
     upload("/images/load?quiet=1", DockerHttpClient.Request.builder().body(archive));
   }
 
+  /** Posts a tar archive, and waits until the Engine has processed it. */
+  public void postArchive(String path, byte[] archive) {
+    upload(path, DockerHttpClient.Request.builder().bodyBytes(archive));
+  }
+
+  /** Posts a value as JSON, and waits until the Engine has finished. */
+  public void postJson(String path, Object body) {
+    postAndWait(path, "application/json",
+        DockerHttpClient.Request.builder().bodyBytes(JSON.valueToTree(body).toString().getBytes(StandardCharsets.UTF_8)));
+  }
+
+  public void delete(String path) {
+    open(DockerHttpClient.Request.builder().method(DockerHttpClient.Request.Method.DELETE).path(path).build()).close();
+  }
+
   private void upload(String path, DockerHttpClient.Request.Builder archive) {
+    postAndWait(path, "application/x-tar", archive);
+  }
+
+  /** Once the Engine has begun to report its progress, a failure comes as one of those lines. */
+  private void postAndWait(String path, String contentType, DockerHttpClient.Request.Builder body) {
     try (DockerHttpClient.Response response = open(
-        archive.method(DockerHttpClient.Request.Method.POST).path(path).putHeader("Content-Type", "application/x-tar").build())) {
+        body.method(DockerHttpClient.Request.Method.POST).path(path).putHeader("Content-Type", contentType).build())) {
       for (JsonNode line : JSON.readerFor(JsonNode.class).<JsonNode>readValues(response.getBody()).readAll()) {
         if (line.has("error")) {
           throw new IllegalStateException(line.path("error").asText());

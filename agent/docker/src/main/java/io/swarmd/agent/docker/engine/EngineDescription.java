@@ -10,12 +10,14 @@ import io.swarmd.api.PluginDescription;
 import io.swarmd.api.Resources;
 import io.swarmd.model.container.NodeRequirement;
 import io.swarmd.model.engine.EngineApi;
+import io.swarmd.model.network.NetworkDrivers;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -30,11 +32,31 @@ public final class EngineDescription {
 
   /** @param info as the Engine reports it */
   static NodeDescription describe(Engine engine, Info info) {
-    NodeDescription.Builder node = of(info, plugins(engine)).toBuilder();
+    JsonNode plugins = plugins(engine);
+    NodeDescription.Builder node = of(info, plugins).toBuilder();
+    SortedMap<String, NetworkDrivers.Scope> drivers = networkDrivers(engine, plugins);
+    if (!drivers.isEmpty()) {
+      node.getEngineBuilder().putLabels(NetworkDrivers.LABEL, NetworkDrivers.label(drivers));
+    }
     engine.api().ifPresent(api -> node.getEngineBuilder().putLabels(EngineApi.LABEL, api.toString()));
     node.getEngineBuilder().putLabels(NodeRequirement.RUNTIMES,
         info.getRuntimes() == null ? "" : String.join(",", new TreeSet<>(info.getRuntimes().keySet())));
     return node.build();
+  }
+
+  /** The scopes of the managed network plugins. Docker accepts no legacy plugins for swarm networks either. */
+  private static SortedMap<String, NetworkDrivers.Scope> networkDrivers(Engine engine, JsonNode plugins) {
+    SortedMap<String, NetworkDrivers.Scope> scopes = new TreeMap<>();
+    for (PluginDescription plugin : plugins(Map.of(), plugins)) {
+      if (plugin.getType().equals("Network") && NetworkDrivers.isThirdParty(plugin.getName())) {
+        try {
+          engine.postJson("/networks/create", NetworkDrivers.scopeProbe(plugin.getName()));
+        } catch (EngineRefusal expected) {
+          NetworkDrivers.scopeByProbe(expected.status()).ifPresent(scope -> scopes.put(plugin.getName(), scope));
+        }
+      }
+    }
+    return scopes;
   }
 
   /** The Engine's plugins; empty if the call fails. Podman does not have it, and a proxy may refuse it. */

@@ -59,6 +59,7 @@ public final class NetworkPlugin implements AutoCloseable {
   private final StartupBudget budget =
       new StartupBudget(CompletableFuture.delayedExecutor(STARTUP_TIMEOUT.toSeconds(), TimeUnit.SECONDS, threads));
   private final Engine engine;
+  private volatile boolean startingContainers = true;
 
   private NetworkPlugin(Path directory, TaskNetworks networks, Engine engine) throws IOException {
     this.networks = networks;
@@ -147,9 +148,15 @@ public final class NetworkPlugin implements AutoCloseable {
         removeVanished(earlier, copies);
         failedContainers.start();
       } catch (RuntimeException away) {
+        startingContainers = false;
         log.debug("networks and containers are read again once the Engine is back", away);
       }
     });
+  }
+
+  /** True until each container that the Engine could not start has been tried once. */
+  public boolean isStartingContainers() {
+    return startingContainers;
   }
 
   /** An Engine that was killed drops its endpoints without a call, which would leave their addresses taken. */
@@ -220,8 +227,10 @@ public final class NetworkPlugin implements AutoCloseable {
 
     /** Returns whether all of them were started. */
     private boolean startAll(boolean last) {
-      return !find().stream().gather(Gatherers.mapConcurrent(MAX_PARALLEL_STARTS, container -> startOne(container, last)))
-          .toList().contains(false);
+      List<Boolean> started =
+          find().stream().gather(Gatherers.mapConcurrent(MAX_PARALLEL_STARTS, container -> startOne(container, last))).toList();
+      startingContainers = false;
+      return !started.contains(false);
     }
 
     private boolean startOne(String container, boolean last) {
