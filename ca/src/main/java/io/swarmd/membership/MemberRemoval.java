@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Removes a member from the Raft group if the quorum allows it (orchestration sheet, 15.6). */
+/** Removes a member from the Raft group if the quorum allows it (orchestration sheet, 15.2). */
 public final class MemberRemoval {
 
   private MemberRemoval() {}

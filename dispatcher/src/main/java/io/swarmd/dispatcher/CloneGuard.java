@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a copy of a node from taking the session of the live original (docs/reference/dispatch/sessions-and-assignments.md,
- * 1.2.8). Runs on the dispatcher's loop, except {@link #statuses}.
+ * 1.2.4). Runs on the dispatcher's loop, except {@link #statuses}.
  */
 final class CloneGuard {
 

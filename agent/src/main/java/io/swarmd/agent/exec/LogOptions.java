@@ -25,7 +25,7 @@ public record LogOptions(Set<LogStream> streams, boolean follow, OptionalLong la
 
   /**
    * Reads the options of a subscription. No stream means both. A tail of zero means all lines, a tail of −n the last n − 1 lines
-   * (dispatch sheet, 5.7.2).
+   * (dispatch sheet, 5.7).
    *
    * @throws IllegalArgumentException for a tail counted from the first line, which is not supported
    */

@@ -10,7 +10,7 @@ import io.swarmd.model.log.PastTasks;
 /** A task of this node whose output can be read. */
 record LoggedTask(Task task, TaskLogs logs) {
 
-  /** Whether a subscription selects this task (dispatch sheet, 3.8.2). */
+  /** Whether a subscription selects this task (dispatch sheet, 3.8). */
   boolean isIn(SubscriptionMessage subscription) {
     LogSelector selector = subscription.getSelector();
     return PastTasks.selects(subscription.getPast(), task)

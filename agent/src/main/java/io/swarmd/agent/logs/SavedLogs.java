@@ -35,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the tail of each task's log after the task is removed (docs/reference/dispatch/logs-and-engines.md, 7.15). Thread-safe.
+ * Keeps the tail of each task's log after the task is removed (docs/reference/dispatch/logs-and-engines.md, 7.9). Thread-safe.
  * It has its own event loop, so that only saved logs wait for the disk.
  */
 public final class SavedLogs implements AutoCloseable {

@@ -146,7 +146,7 @@ final class TaskReading implements LogSink {
   }
 
   /**
-   * Limits the output of one task to 10 MiB per second, with a burst of the same size after a quiet time (dispatch sheet, 5.7.4,
+   * Limits the output of one task to 10 MiB per second, with a burst of the same size after a quiet time (dispatch sheet, 5.7,
    * where the original's rate is wrong). Not thread-safe.
    */
   private static final class Throttle {

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * The delay before the next session: a random time below a bound that grows with each failure (dispatch sheet, 3.2.5), so that
+ * The delay before the next session: a random time below a bound that grows with each failure (dispatch sheet, 3.2.2), so that
  * the agents of a cluster do not all reconnect at the same moment.
  *
  * @param bound upper limit of the delay; zero for no delay

@@ -377,7 +377,7 @@ public final class SessionLoop implements Session.Listener {
   }
 
   /**
-   * The statuses that have not been delivered to a manager (dispatch sheet, 3.7.2): at most one for each task, the latest.
+   * The statuses that have not been delivered to a manager (dispatch sheet, 3.7): at most one for each task, the latest.
    * Statuses that could not be delivered are sent again, unless there is a newer one. Runs on the session's loop.
    */
   static final class StatusReports {
@@ -436,7 +436,7 @@ public final class SessionLoop implements Session.Listener {
   }
 
   /**
-   * Decides whether a node can run tasks, by how often describing it fails (dispatch sheet, 3.2.7, "frozen node counted as
+   * Decides whether a node can run tasks, by how often describing it fails (dispatch sheet, 3.2.4, "frozen node counted as
    * Ready"). A single failure does not count. After a failure, the description is requested at shorter intervals; several
    * failures in a row mean that the node cannot run tasks.
    */

@@ -77,7 +77,7 @@ final class StatusRules {
     return before.getState().getNumber() > TaskState.RUNNING.getNumber() ? explained : ended(explained, reason(failure));
   }
 
-  /** Adds the status of the container or process to a task that has reached STARTING (4.3.4). */
+  /** Adds the status of the container or process to a task that has reached STARTING (4.3). */
   static TaskStatus withRuntime(TaskStatus status, TaskController controller, Optional<Throwable> failure) {
     if (status.getState().getNumber() < TaskState.STARTING.getNumber()) {
       return status;

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Confirms that a task has survived its monitor period (docs/reference/orchestration/services.md, 10.3.10). Runs on the worker's
+ * Confirms that a task has survived its monitor period (docs/reference/orchestration/services.md, 10.3.7). Runs on the worker's
  * loop.
  */
 final class SurvivalCheck {

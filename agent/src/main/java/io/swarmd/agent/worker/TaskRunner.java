@@ -291,7 +291,7 @@ final class TaskRunner {
 
   /**
    * Removes the task and its data. The result completes after the first attempt. Failed attempts are repeated, with growing
-   * delays, until one succeeds (dispatch sheet, 3.5.6).
+   * delays, until one succeeds (dispatch sheet, 3.5.2).
    */
   CompletableFuture<Void> remove(Optional<Worker.LogSaver> saver) {
     closed = true;

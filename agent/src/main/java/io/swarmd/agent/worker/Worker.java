@@ -351,7 +351,7 @@ public final class Worker {
     }
   }
 
-  /** Reports the status of every task again, as each new session requires (3.7.4); also if there are no tasks. */
+  /** Reports the status of every task again, as each new session requires (3.7); also if there are no tasks. */
   public void reportAll() {
     guarded(() -> {
       writeAndReport();

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * An agent whose task "old" of the service "web" was removed, and whose task "new" runs
- * (docs/reference/dispatch/logs-and-engines.md, 7.15 and 7.16).
+ * (docs/reference/dispatch/logs-and-engines.md, 7.9 and 7.10).
  */
 class PastLogsTest {
 

@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * The open subscription streams of each node. A node counts as connected while it has one. A reconnecting node has two for a
- * while, and the end of the older one changes nothing (dispatch sheet, 7.11). Runs on the broker's loop.
+ * while, and the end of the older one changes nothing (dispatch sheet, 7). Runs on the broker's loop.
  */
 final class Listeners {
 

@@ -225,7 +225,7 @@ public final class LogBroker implements AutoCloseable {
 
   /**
    * Updates the subscriptions when the cluster changes: selected tasks get new nodes, nodes go down, tasks and services end
-   * (dispatch sheet, 7.3). Only subscriptions that a change concerns are checked. Runs on the broker's loop.
+   * (dispatch sheet, 7). Only subscriptions that a change concerns are checked. Runs on the broker's loop.
    */
   private final class SourceWatch implements Subscription.Watcher {
 
@@ -286,8 +286,8 @@ public final class LogBroker implements AutoCloseable {
 
   /**
    * Decides when a subscription ends. Without {@code follow}, it ends when every node has sent all lines or is lost. With
-   * {@code follow}, it ends when no selected task can write any more and the remaining lines have arrived (dispatch sheet, 7.5
-   * and 7.6). Runs on the broker's loop.
+   * {@code follow}, it ends when no selected task can write any more and the remaining lines have arrived (dispatch sheet, 7.2
+   * and 7.3). Runs on the broker's loop.
    */
   private final class Completion {
 

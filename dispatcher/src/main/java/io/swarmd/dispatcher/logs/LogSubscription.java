@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
 /**
  * The subscription of one reader: its selection, the nodes that have the lines, and the lines that wait to be read. Without
  * {@code follow}, the reader gets all lines at its own pace, and then the reasons for missing ones; nodes wait for it without a
- * limit. With {@code follow}, nodes wait only for a limited time (dispatch sheet, 7.5, 7.6 and 7.12). Runs on the broker's loop.
+ * limit. With {@code follow}, nodes wait only for a limited time (dispatch sheet, 7.2, 7.3 and 7.7). Runs on the broker's loop.
  */
 final class LogSubscription {
 
@@ -120,7 +120,7 @@ final class LogSubscription {
         .filter(node -> !node.getValue().isDone() && !node.getValue().isAsked()).map(Map.Entry::getKey).toList();
   }
 
-  /** The message that asks a node for its lines. Options are always set, because SwarmKit's agents crash without them (3.8.5). */
+  /** The message that asks a node for its lines. Options are always set, because SwarmKit's agents crash without them (3.8). */
   SubscriptionMessage opening(String nodeId) {
     supersedeStreams(nodeId);
     LogSubscriptionOptions asked = nodes.get(nodeId).ask(options, begun, context.environment.now());

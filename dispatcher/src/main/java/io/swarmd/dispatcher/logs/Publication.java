@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A stream of log lines from a node. Its first message names the subscription (dispatch sheet, 7.7). Runs on the broker's loop.
+ * A stream of log lines from a node. Its first message names the subscription (dispatch sheet, 7). Runs on the broker's loop.
  */
 final class Publication {
 

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * The tasks whose output a reader selects: the named tasks, all tasks of the named services, and all tasks on the named nodes
- * (dispatch sheet, 7.1 and 7.2). Pure.
+ * (dispatch sheet, 7 and 7.1). Pure.
  *
  * @param past whether tasks are also selected by names, which any node may know
  */

@@ -4,7 +4,7 @@ import io.swarmd.api.Secret;
 import io.swarmd.api.Task;
 import java.util.concurrent.CompletableFuture;
 
-/** Returns the values of secrets that use a driver (dispatch sheet, 2.3.6). Called on the dispatcher's loop. */
+/** Returns the values of secrets that use a driver (dispatch sheet, 2.3.2). Called on the dispatcher's loop. */
 public interface SecretProvider {
 
   /** For managers without secret drivers. Tasks with such secrets are rejected, and show the reason. */

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Marks the tasks of a node as orphaned after it was down for too long (dispatch sheet, 1.6.2). Changes only the state, and only
+ * Marks the tasks of a node as orphaned after it was down for too long (dispatch sheet, 1.6.1). Changes only the state, and only
  * of tasks that may be running.
  */
 public final class Orphaning implements WriteRule<Orphaning.Lost> {

@@ -19,7 +19,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Reading with {@code follow} (dispatch sheet, 7.3 and 7.6). */
+/** Reading with {@code follow} (dispatch sheet, 7 and 7.3). */
 class LogFollowingTest {
 
   private static final Duration LONG = Duration.ofHours(1);

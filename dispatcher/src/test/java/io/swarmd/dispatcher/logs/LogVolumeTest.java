@@ -18,7 +18,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 
-/** Many nodes send lines at the same time (dispatch sheet, 7.14). Every line arrives once, in the order of its task. */
+/** Many nodes send lines at the same time (dispatch sheet, 7). Every line arrives once, in the order of its task. */
 class LogVolumeTest {
 
   private static final int NODES = 5;

@@ -13,7 +13,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A node reconnects while a tail is read without {@code follow} (docs/reference/dispatch/logs-and-engines.md, 7.9). */
+/** A node reconnects while a tail is read without {@code follow} (docs/reference/dispatch/logs-and-engines.md, 7.5). */
 class ReconnectingNodeTest {
 
   private final BrokerFixture fixture = new BrokerFixture();

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How much memory a reader uses that reads slowly or not at all (dispatch sheet, 7.12). */
+/** How much memory a reader uses that reads slowly or not at all (dispatch sheet, 7.7). */
 class SlowReaderTest {
 
   private static final int LINES = 5_000;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Reports arrive after the monitor period (docs/reference/orchestration/services.md, 10.3.10). */
+/** Reports arrive after the monitor period (docs/reference/orchestration/services.md, 10.3.7). */
 class BusyNodeUpdateTest {
 
   private final LoopRig rig = new LoopRig(new TaskOrchestrator(new SimulatedEnvironment(1)));

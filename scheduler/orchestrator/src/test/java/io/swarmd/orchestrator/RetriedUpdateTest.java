@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A paused update is resumed (docs/reference/orchestration/services.md, 10.3.9). */
+/** A paused update is resumed (docs/reference/orchestration/services.md, 10.3). */
 class RetriedUpdateTest {
 
   private static final String BROKEN = "image:2";

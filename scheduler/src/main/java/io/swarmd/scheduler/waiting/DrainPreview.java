@@ -125,7 +125,7 @@ public final class DrainPreview {
     }
   }
 
-  /** The rule of the orchestrator (docs/reference/orchestration/nodes-order-and-schedules.md, section 17 and 5 rule 12). */
+  /** The rule of the orchestrator (docs/reference/orchestration/nodes-order-and-schedules.md, section 17 and 5 rule 4). */
   private static boolean isReplaced(Task task, StoreView view) {
     return view.get(Table.SERVICE, task.getServiceId()).filter(service -> !ServiceMode.of(service).everyNode()).isPresent()
         && RestartRule.of(task.getSpec()).condition() != RestartCondition.NONE;

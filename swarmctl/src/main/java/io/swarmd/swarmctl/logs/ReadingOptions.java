@@ -44,7 +44,7 @@ final class ReadingOptions {
     return options.build();
   }
 
-  /** In the request, the last n lines are −(n+1), and zero means all (dispatch sheet, 7.13). */
+  /** In the request, the last n lines are −(n+1), and zero means all (dispatch sheet, 7.8). */
   private static long tail(Invocation in) {
     String text = in.text(TAIL.name());
     if (text.isEmpty() || text.equals("all")) {

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * The secret drivers of this machine: programs with a socket in one directory, and Engine plugins
- * (docs/reference/dispatch/sessions-and-assignments.md, 2.3.6). They are looked up for each call, so nothing runs while no secret
+ * (docs/reference/dispatch/sessions-and-assignments.md, 2.3.2). They are looked up for each call, so nothing runs while no secret
  * has a driver. Thread-safe.
  *
  * @param engine the address of this machine's Engine; evaluated each time, as one may be installed later

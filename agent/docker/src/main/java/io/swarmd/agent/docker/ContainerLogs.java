@@ -170,7 +170,7 @@ record ContainerLogs(String container, String taskId, DockerExecutorContext cont
   }
 
   /**
-   * Splits an Engine's log stream into lines (dispatch sheet, 5.7.3). Without a terminal, each line comes in a frame that names
+   * Splits an Engine's log stream into lines (dispatch sheet, 5.7). Without a terminal, each line comes in a frame that names
    * its stream. With a terminal, there is a single stream without frames. In both cases a line begins with its time.
    */
   static final class LogFrames {

@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Docker networks of this node's tasks (dispatch sheet, 5.5.3). They are created before the first task that needs them and
+ * The Docker networks of this node's tasks (dispatch sheet, 5.5.1). They are created before the first task that needs them and
  * removed after the last. An existing network of the same name is used, but never removed.
  */
 final class LocalNetworks {

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The content of one task's secrets and configs, with templates expanded where requested (dispatch sheet, 6.4). In addition to
+ * The content of one task's secrets and configs, with templates expanded where requested (dispatch sheet, 6.3). In addition to
  * the task's placeholders, a payload can use {@code env}, and include another secret or config by its file name. Included
  * payloads are not expanded, so there are no endless inclusions.
  */

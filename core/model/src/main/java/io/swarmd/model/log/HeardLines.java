@@ -12,7 +12,7 @@ import java.util.Map;
 /**
  * Records which lines of task output a reader has received, so that reading can resume after a broken connection: it requests
  * lines from shortly before the interruption, and skips those it already had. Otherwise every user who follows a log would see
- * all lines twice after a change of leader, or lose those written in the meantime (dispatch sheet, 7.9). For one thread at a
+ * all lines twice after a change of leader, or lose those written in the meantime (dispatch sheet, 7.5). For one thread at a
  * time.
  */
 public final class HeardLines {

@@ -8,7 +8,7 @@ import io.swarmd.model.service.Stack;
 
 /**
  * Finds tasks by service and stack name, even after managers have deleted them (docs/reference/dispatch/logs-and-engines.md,
- * 7.16). Pure.
+ * 7.10). Pure.
  */
 public final class PastTasks {
 

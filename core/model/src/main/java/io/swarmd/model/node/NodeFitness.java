@@ -5,7 +5,7 @@ import io.swarmd.api.NodeSpec;
 import io.swarmd.api.NodeStatus;
 import java.util.Optional;
 
-/** Whether a node keeps its tasks and may get new ones (orchestration sheet, 5.9, section 6 and 17). */
+/** Whether a node keeps its tasks and may get new ones (orchestration sheet, 5.3, section 6 and 17). */
 public final class NodeFitness {
 
   private NodeFitness() {}

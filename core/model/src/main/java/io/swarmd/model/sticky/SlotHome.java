@@ -100,7 +100,7 @@ public record SlotHome(String serviceId, long slot, String nodeId, String nodeNa
 
   /**
    * The home that a slot has, even if it is not stored yet because the label is new
-   * (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.2.3 and 24.2.6).
+   * (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.2.2 and 24.2.4).
    *
    * @param tasks all tasks of the slot
    * @param nodes finds a node by its id

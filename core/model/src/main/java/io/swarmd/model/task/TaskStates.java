@@ -28,7 +28,7 @@ public final class TaskStates {
     return observed(task) >= TaskState.ASSIGNED_VALUE && observed(task) <= TaskState.RUNNING_VALUE;
   }
 
-  /** A manager rejected the task, and its node has not said yet that nothing of it runs there (dispatch sheet, 1.7.8). */
+  /** A manager rejected the task, and its node has not said yet that nothing of it runs there (dispatch sheet, 1.7). */
   public static boolean unconfirmed(Task task) {
     return observed(task) == TaskState.REJECTED_VALUE && task.getStatus().getAppliedBy().isEmpty();
   }
@@ -78,7 +78,7 @@ public final class TaskStates {
     return desired(task) >= TaskState.REMOVE_VALUE;
   }
 
-  /** The task will be removed and no agent runs it: it may be deleted at once (orchestration sheet, 12.1). */
+  /** The task will be removed and no agent runs it: it may be deleted at once (orchestration sheet, 12). */
   public static boolean removable(Task task) {
     return leaving(task) && (unassigned(task) || observed(task) >= TaskState.COMPLETE_VALUE);
   }

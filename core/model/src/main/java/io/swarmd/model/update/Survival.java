@@ -8,7 +8,7 @@ import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.util.Collection;
 
-/** A busy node reports crashes late, so it confirms that tasks survive (docs/reference/orchestration/services.md, 10.3.10). */
+/** A busy node reports crashes late, so it confirms that tasks survive (docs/reference/orchestration/services.md, 10.3.7). */
 public final class Survival {
 
   /** After this time, the absence of a failure report counts as success. */

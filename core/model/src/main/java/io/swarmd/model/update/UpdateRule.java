@@ -10,7 +10,7 @@ import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 
 /**
- * The configuration of an update with defaults (orchestration sheet, 10.1.5 and section 18).
+ * The configuration of an update with defaults (orchestration sheet, 10.1.2 and section 18).
  *
  * @param parallelism how many slots at a time; {@link Integer#MAX_VALUE} for all
  * @param delay after each slot
@@ -28,7 +28,7 @@ public record UpdateRule(int parallelism, Duration delay, FailureAction failureA
   /** The rollback's configuration while the service rolls back, otherwise the update's. */
   public static UpdateRule of(Service service) {
     UpdateRule rule = configured(service);
-    // What a failure leads to during a trial is not decided by the update (orchestration sheet, 23.4.3).
+    // What a failure leads to during a trial is not decided by the update (orchestration sheet, 23.4.2).
     return !service.getRollout().hasTrial() ? rule
         : new UpdateRule(rule.parallelism, rule.delay, FailureAction.CONTINUE, rule.monitor, rule.maxFailureRatio, rule.order);
   }
@@ -58,7 +58,7 @@ public record UpdateRule(int parallelism, Duration delay, FailureAction failureA
 
   /**
    * How long tasks are monitored after each start: longer than the delay between slots
-   * (orchestration sheet, 10.3.5). Zero when failures are ignored.
+   * (orchestration sheet, 10.3.3). Zero when failures are ignored.
    */
   public Duration watch() {
     if (failureAction == FailureAction.CONTINUE) {

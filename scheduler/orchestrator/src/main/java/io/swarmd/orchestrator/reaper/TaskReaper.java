@@ -171,7 +171,7 @@ public final class TaskReaper extends Reconciler<TaskReaper.Key> {
 
   private static boolean deletable(Task task, Iteration current) {
     if (task.hasJobIteration() && TaskStates.completed(task) && current.counts(task)) {
-      // Without this task the slot would run again (orchestration sheet, 12.7).
+      // Without this task the slot would run again (orchestration sheet, 12.3).
       return false;
     }
     return TaskStates.terminal(task) || TaskStates.unassigned(task) && !TaskStates.wanted(task);

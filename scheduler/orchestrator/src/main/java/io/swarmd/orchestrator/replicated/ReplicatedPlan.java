@@ -75,7 +75,7 @@ public record ReplicatedPlan(List<Long> create, List<ReplicaSlot> keep, Map<Long
   }
 
   /**
-   * The order in which slots are kept when a service is scaled down (orchestration sheet, 5.4). Slots without a node or with
+   * The order in which slots are kept when a service is scaled down (orchestration sheet, 5.1). Slots without a node or with
    * several tasks are removed first, then slots on the nodes with most tasks, then slots that do not run, then those with high
    * numbers.
    */

@@ -38,7 +38,7 @@ public record DelayedStart(String taskId, Slot slot, Instant notBefore, Optional
   }
 
   /**
-   * The start of a waiting task that a new leader found (orchestration sheet, 8.4). It waits for the rest of its delay, but not
+   * The start of a waiting task that a new leader found (orchestration sheet, 8). It waits for the rest of its delay, but not
    * for another task. If its timestamp is in the future, it waits for the whole delay; if it has none, it does not wait.
    */
   public static DelayedStart found(Task task, Slot slot, Instant now) {

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 
 /**
  * The restarts of each slot whose restart policy limits attempts. A new leader rebuilds them from the existing tasks
- * (orchestration sheet, 8.5 and 9.4). The restart window limits the size of each entry.
+ * (orchestration sheet, 8 and 9.4). The restart window limits the size of each entry.
  */
 public final class RestartHistories {
 

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Compares the error rate of the new version's tasks with that of the others (docs/reference/orchestration/rollouts.md, 23.4.4).
+ * Compares the error rate of the new version's tasks with that of the others (docs/reference/orchestration/rollouts.md, 23.4).
  * Only the increase between two readings counts, and only if both groups have reported: the old tasks' counters started long
  * before.
  */

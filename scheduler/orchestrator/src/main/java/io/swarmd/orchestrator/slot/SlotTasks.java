@@ -9,7 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Selects the tasks that decide the state of a slot (orchestration sheet, 3.2). */
+/** Selects the tasks that decide the state of a slot (orchestration sheet, 3.1). */
 public final class SlotTasks {
 
   private SlotTasks() {}

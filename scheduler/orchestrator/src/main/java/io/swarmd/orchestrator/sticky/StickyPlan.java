@@ -32,7 +32,7 @@ public final class StickyPlan {
     return SlotHome.of(view.byIdPrefix(Table.RESOURCE, SlotHome.prefix(serviceId)));
   }
 
-  /** As {@link ReplicatedPlan#of}, by docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.2.5. */
+  /** As {@link ReplicatedPlan#of}, by docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.2.3. */
   public static ReplicatedPlan of(long replicas, Collection<Task> tasks, UnaryOperator<List<Task>> updatable,
       List<SlotHome> homes) {
     Map<Long, List<Task>> slots = tasks.stream().collect(Collectors.groupingBy(Task::getSlot, TreeMap::new, Collectors.toList()));

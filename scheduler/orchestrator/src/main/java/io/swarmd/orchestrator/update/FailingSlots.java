@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Finds the slots in which the version of a resumed update has already failed (docs/reference/orchestration/services.md, 10.3.9).
+ * Finds the slots in which the version of a resumed update has already failed (docs/reference/orchestration/services.md, 10.3).
  * If the update ignored them, each retry of a failed deploy would stop more of the old tasks. Pure.
  */
 record FailingSlots(Service service, TaskDrift drift, StoreView view, Instant now) {

@@ -90,7 +90,7 @@ final class RollingUpdate {
     return isSameUpdate(spec, other);
   }
 
-  /** A step of scaling by load is no update, so it does not end one (orchestration sheet, 22.4.1). */
+  /** A step of scaling by load is no update, so it does not end one (orchestration sheet, 22.4). */
   static boolean isSameUpdate(ServiceSpec one, ServiceSpec other) {
     return one.equals(other) || one.hasReplicated() && Scaling.isSet(one.getAnnotations())
         && RequestedReplicas.withCount(one, other.getReplicated().getReplicas()).equals(other);

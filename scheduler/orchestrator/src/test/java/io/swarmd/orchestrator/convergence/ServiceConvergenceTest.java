@@ -55,7 +55,7 @@ class ServiceConvergenceTest {
         .allMatch(task -> rig.view().get(Table.SERVICE, task.getServiceId()).isPresent());
     scenario.assertStill();
     if (scenario.tasks().stream().allMatch(task -> task.getSpec().getRestart().getMaxAttempts() == 0)) {
-      // A new leader counts only the attempts of one spec version (orchestration sheet, 8.5), possibly fewer.
+      // A new leader counts only the attempts of one spec version (orchestration sheet, 8), possibly fewer.
       scenario.assertAnotherLeaderFindsNothing();
     }
   }

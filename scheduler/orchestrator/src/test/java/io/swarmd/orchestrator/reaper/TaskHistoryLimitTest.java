@@ -70,7 +70,7 @@ class TaskHistoryLimitTest {
     assertThat(TaskReaper.surplus(List.of(ended("a", 1), ended("b", 2)), -1, SERVICE)).isEmpty();
   }
 
-  /** Attempts are counted elsewhere (docs/reference/orchestration/nodes-order-and-schedules.md, 12.5). */
+  /** Attempts are counted elsewhere (docs/reference/orchestration/nodes-order-and-schedules.md, 12.1). */
   @Test
   @Tag("orchestration-82")
   void theClustersLimitHoldsHoweverManyAttemptsThereAre() {

@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /**
  * Finds the target of a rollback after a Docker client has deployed the same stack twice, which overwrites each previous spec
- * (docs/reference/orchestration/services.md, 11.10). A write cannot decide this, as the rest of its deploy is still unknown.
+ * (docs/reference/orchestration/services.md, 11.4). A write cannot decide this, as the rest of its deploy is still unknown.
  */
 final class RepeatedDeploy {
 

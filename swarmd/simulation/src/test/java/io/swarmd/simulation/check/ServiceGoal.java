@@ -121,7 +121,7 @@ final class ServiceGoal {
 
   /**
    * A paused update keeps a task whose node meets the constraints that it was created with
-   * (docs/reference/orchestration/nodes-order-and-schedules.md, 13.4).
+   * (docs/reference/orchestration/nodes-order-and-schedules.md, 13.1).
    */
   private boolean staysWhilePaused(Task task) {
     return PAUSED.contains(state()) && view.get(Table.NODE, task.getNodeId())

@@ -107,7 +107,7 @@ final class TaskRules {
 
   /**
    * A new task replaces another in its slot, or runs beside it during a start-first update or a move. A slot never has three
-   * tasks (orchestration sheet, 3.7 and 10.2). For jobs see {@link JobRules}.
+   * tasks (orchestration sheet, 3.3 and 10.2). For jobs see {@link JobRules}.
    */
   private void oneInSlot(Task task, ChangeSet committed) {
     if (!TaskStates.wanted(task) || task.hasJobIteration()) {

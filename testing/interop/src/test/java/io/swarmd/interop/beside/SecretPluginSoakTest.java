@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * A secret driver that is a managed plug-in of the manager's Engine (docs/reference/dispatch/sessions-and-assignments.md, 2.3.6).
+ * A secret driver that is a managed plug-in of the manager's Engine (docs/reference/dispatch/sessions-and-assignments.md, 2.3.2).
  */
 @Tag("soak")
 @Timeout(600)

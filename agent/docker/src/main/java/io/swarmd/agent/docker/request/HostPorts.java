@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Ports published on the node itself (dispatch sheet, 5.5.4). Ports of the routing mesh are not published by the container. */
+/** Ports published on the node itself (dispatch sheet, 5.5.2). Ports of the routing mesh are not published by the container. */
 public final class HostPorts {
 
   private HostPorts() {}
