@@ -10,7 +10,7 @@ import java.time.Instant;
 
 /**
  * The root that a cluster currently signs with. During a root rotation this is the next root, together with its copy that the old
- * root has cross-signed: nodes trust the old root until all of them have certificates of the next one (identity sheet, 10.3).
+ * root has cross-signed: nodes trust the old root until all of them have certificates of the next one (identity sheet, 10.2).
  *
  * @param trusted the roots that nodes trust
  * @param certificate the root that signs

@@ -300,7 +300,7 @@ public final class Membership implements AutoCloseable {
     }, loop);
   }
 
-  /** Determines the address that is recorded for a joining manager (identity sheet, 13.3 and 13.4). */
+  /** Determines the address that is recorded for a joining manager (identity sheet, 13.1). */
   private static final class JoinAddress {
 
     private static final Set<String> UNSPECIFIED = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");

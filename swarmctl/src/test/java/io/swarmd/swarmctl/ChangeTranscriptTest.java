@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The output of commands that change something, compared with the transcripts of the control sheet, section 18. */
+/** The output of commands that change something, compared with transcripts (control sheet, section 18). */
 @Tag("control-47")
 class ChangeTranscriptTest {
 

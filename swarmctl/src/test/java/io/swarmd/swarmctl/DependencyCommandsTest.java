@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands for secrets and configs, compared with the transcripts of the control sheet, 18.6. */
+/** The commands for secrets and configs, compared with transcripts (control sheet, 18.6). */
 class DependencyCommandsTest {
 
   private static final String OLD = "j198i4l9wla6b76e7lnf7djbe";

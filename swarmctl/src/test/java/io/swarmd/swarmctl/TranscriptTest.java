@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Output for people, compared with the transcripts of the control sheet, section 18. A bar marks the end of lines with trailing
+ * Output for people, compared with transcripts (control sheet, section 18). A bar marks the end of lines with trailing
  * blanks.
  */
 @Tag("control-47")

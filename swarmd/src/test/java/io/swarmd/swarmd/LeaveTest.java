@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Nodes that leave their swarm (identity sheet, 13.10 and 15.10). */
+/** Nodes that leave their swarm (identity sheet, 13.6 and 15.6). */
 @Tag("longer")
 class LeaveTest {
 

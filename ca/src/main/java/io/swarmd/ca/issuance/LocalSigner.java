@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * Signs with the key in the cluster object: its root's, or the next root's during a rotation. The validity is read from the
- * cluster for each certificate, so that a change applies to the next one (identity sheet, 6.5).
+ * cluster for each certificate, so that a change applies to the next one (identity sheet, section 6).
  */
 record LocalSigner(Cluster cluster, SigningRoot root, CertificateIssuer issuer) implements Signer {
 

@@ -14,7 +14,7 @@ import java.util.Optional;
 /**
  * Lets a manager whose certificate is outside its validity sign a temporary one with the CA key in its own store. Managers need
  * certificates to elect the leader that renews them. That store may predate the node's demotion or removal, so the certificate is
- * marked, and each peer checks the role in its own store (docs/reference/identity/certificates.md, 9.15).
+ * marked, and each peer checks the role in its own store (docs/reference/identity/certificates.md, 9.11).
  *
  * @param lateRenewal how long after the expiry of its certificate a node may return
  */

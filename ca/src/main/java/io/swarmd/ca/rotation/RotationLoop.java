@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Carries out a root rotation: asks the nodes for new certificates, a batch at a time, and makes the next root the cluster's once
- * every node reports a certificate of it (identity sheet, 10.4 to 10.7). All its state is in the store, so that the next leader
+ * every node reports a certificate of it (identity sheet, 10.3 to 10.5). All its state is in the store, so that the next leader
  * continues where this one stopped. Down nodes delay the end until they are back or removed.
  *
  * <p>Its key is the root that the rotation leads to.

@@ -24,7 +24,7 @@ final class Answers {
     Responses.sendLater(call, answer, Answers::status);
   }
 
-  /** Failures without a status of their own reach the client as UNKNOWN with their plain text (control sheet, 1.9). */
+  /** Failures without a status of their own reach the client as UNKNOWN with their plain text (control sheet, 1.5). */
   private static StatusRuntimeException status(Throwable failure) {
     return switch (failure) {
       case StatusRuntimeException status -> status;

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Removes the remains of failed joins: nodes that requested a certificate and have never registered with a manager, such as a
- * Docker Engine that was refused as a manager (identity sheet, 8.6). Each is kept for {@link #PATIENCE} after its last write.
+ * Docker Engine that was refused as a manager (identity sheet, 8.4). Each is kept for {@link #PATIENCE} after its last write.
  * Nodes that have ever registered, are managers, or have tasks are never removed. The certificate of a removed node is
  * blacklisted.
  */

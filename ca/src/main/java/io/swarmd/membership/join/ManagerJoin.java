@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class ManagerJoin implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ManagerJoin.class);
-  /** One try: 5 s and two elections (identity sheet, 13.8). */
+  /** One try: 5 s and two elections (identity sheet, 13.4). */
   static final Duration TRY_LIMIT = Duration.ofSeconds(25);
   private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
   /** Status codes after which retrying is useless. */

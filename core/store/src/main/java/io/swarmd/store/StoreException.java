@@ -5,7 +5,7 @@ import io.swarmd.model.reason.ReasonCode;
 /** A transaction that was refused, or whose outcome is unknown. Clients match on the texts. */
 public final class StoreException extends RuntimeException {
 
-  /** The reason (scheduling sheet, 4.2; control sheet, 1.10 and 1.11). */
+  /** The reason (scheduling sheet, 4.2; control sheet, 1.6 and 1.7). */
   public enum Reason {
     EXISTS("object already exists"),
     NOT_FOUND("object does not exist"),

@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces the data key of all managers after it was stored unencrypted on a disk (identity sheet, 11, rule 7; design notes, E6).
+ * Replaces the data key of all managers after it was stored unencrypted on a disk (identity sheet, 11, rule 4; design notes, E6).
  * The leader creates the next key and sends it to the others, which store it beside the current one. The key becomes current once
  * every reachable manager and a majority of all have it, so a majority can always decrypt committed data. Progress is stored on
  * disk, so the rotation continues after a crash or under another leader. A follower that knows of a due rotation asks the leader

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The progress of a root rotation, from the nodes' certificates (identity sheet, 10.4).
+ * The progress of a root rotation, from the nodes' certificates (identity sheet, 10.3).
  *
  * @param nodes the number of all nodes
  * @param waiting nodes without a certificate of the new root

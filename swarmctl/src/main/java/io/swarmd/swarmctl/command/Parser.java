@@ -151,7 +151,7 @@ public final class Parser {
         .map(meant -> "Did you mean " + meant + "?").orElse(""));
   }
 
-  /** Checks that values match the type of their flag, with SwarmKit's error texts (control sheet, 17.6). */
+  /** Checks that values match the type of their flag, with SwarmKit's error texts (control sheet, 17.5). */
   private static final class FlagValues {
 
     private static final BigInteger MAX_UNSIGNED = BigInteger.TWO.pow(64).subtract(BigInteger.ONE);

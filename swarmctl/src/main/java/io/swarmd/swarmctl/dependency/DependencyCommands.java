@@ -160,7 +160,7 @@ public final class DependencyCommands<T extends Message> {
     });
   }
 
-  /** Prefers an exact id, then an exact name, if the text matches several objects (control sheet, 17.9). */
+  /** Prefers an exact id, then an exact name, if the text matches several objects (control sheet, 17.7). */
   private T find(Invocation in, String typed) {
     List<T> found = typed.isEmpty() ? List.of() : kind.find(in, Selection.named(typed));
     if (found.isEmpty()) {

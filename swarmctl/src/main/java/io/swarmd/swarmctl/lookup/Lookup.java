@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Finds an object by what a user typed: an id, else a name, else the start of an id (control sheet, 17.9). */
+/** Finds an object by what a user typed: an id, else a name, else the start of an id (control sheet, 17.7). */
 public final class Lookup {
 
   private Lookup() {}

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 /**
  * Aligns text in columns. A column is as wide as its longest cell plus the padding, within neighbouring lines that have this
  * column. The last cell of a line belongs to no column: it is not padded and does not count. So a line with one cell ends the
- * alignment above it (control sheet, 17.10 and 17.11).
+ * alignment above it (control sheet, 17.8 and 17.9).
  */
 public final class Columns {
 

@@ -10,7 +10,7 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoField;
 import java.util.List;
 
-/** Formats times as ages or exactly (docs/reference/control/swarmctl.md, 17.12 and 17.14). */
+/** Formats times as ages or exactly (docs/reference/control/swarmctl.md, 17.10 and 17.12). */
 public final class Times {
 
   /** A format for ages below a limit: a fixed text, or a number of units. */

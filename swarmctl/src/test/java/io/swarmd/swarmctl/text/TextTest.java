@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Durations, times, sizes and lists as users read and write them (control sheet, 17.8 to 17.15). */
+/** Durations, times, sizes and lists as users read and write them (control sheet, 17.6 to 17.13). */
 class TextTest {
 
   @ParameterizedTest

@@ -22,7 +22,7 @@ import io.swarmd.store.group.ManagerGroup;
 import java.util.concurrent.Executor;
 
 /**
- * Lets a node leave the cluster: it can delete its own node object or mark it as down, never another's (identity sheet, 15.10).
+ * Lets a node leave the cluster: it can delete its own node object or mark it as down, never another's (identity sheet, 15.6).
  * Interceptors have already checked the role and identified the caller; only the leader answers.
  */
 public final class FarewellService extends FarewellGrpc.FarewellImplBase {

@@ -26,7 +26,7 @@ class AnyRequestTest {
 
   private static final int REQUESTS = 20;
   private static final Duration AT_ONCE = Duration.ofMillis(5);
-  /** Errors without a code of their own (control sheet, 1.9). */
+  /** Errors without a code of their own (control sheet, 1.5). */
   private static final Set<String> PLAIN = Set.of("update out of sequence", "name conflicts with an existing object",
       "versions are out of order", "requested index is unavailable due to compaction");
 

@@ -136,7 +136,7 @@ class ExtensionCallsTest {
         stub -> stub.removeResource(RemoveResourceRequest.newBuilder().setResourceId("x").build()));
   }
 
-  /** A request can be larger than what the log accepts (control sheet, 1.10). */
+  /** A request can be larger than what the log accepts (control sheet, 1.6). */
   @Test
   void tooLargeRequestIsRefusedWithoutEffect() {
     extend("car");

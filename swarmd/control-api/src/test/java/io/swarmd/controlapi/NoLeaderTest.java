@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Every call ends, even without a leader (control sheet, 1.11). */
+/** Every call ends, even without a leader (control sheet, 1.7). */
 class NoLeaderTest {
 
   private static final String TEXT = "The swarm does not have a leader. It's possible that too few managers are "
@@ -96,7 +96,7 @@ class NoLeaderTest {
     }
   }
 
-  /** Control sheet, 1.11. */
+  /** Control sheet, 1.7. */
   @Test
   void errorNamesUnreachableManagersAndAdvice() {
     control.managers.put(new Member(1, "node1", "10.0.0.1:4242", false, true));

@@ -32,7 +32,7 @@ public final class ListenAddress {
 
   /**
    * The address to advertise to other managers: the given one, or the listen address. Other machines would resolve a wildcard to
-   * themselves, so it is replaced by the machine's own address (docs/reference/identity/members.md, 13.9).
+   * themselves, so it is replaced by the machine's own address (docs/reference/identity/members.md, 13.5).
    *
    * @param boundPort the actual port, which replaces a port 0
    */

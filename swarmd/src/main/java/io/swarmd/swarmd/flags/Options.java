@@ -346,7 +346,7 @@ public final class Options {
     }
   }
 
-  /** Other machines would resolve a wildcard to themselves (docs/reference/identity/members.md, 13.9). */
+  /** Other machines would resolve a wildcard to themselves (docs/reference/identity/members.md, 13.5). */
   private static void checkAdvertised(HostAndPort address) {
     if (ListenAddress.isWildcard(address.host()) || address.port() == 0) {
       throw new InvalidOption("--advertise-remote-api: other nodes cannot connect to " + address

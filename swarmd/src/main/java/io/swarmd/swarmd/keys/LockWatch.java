@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps this manager's key file encrypted or not, as the committed cluster object requires, whether it leads or not (identity
- * sheet, 11, rules 6 and 7). Retries failed writes until they succeed.
+ * sheet, 11, rules 3 and 4). Retries failed writes until they succeed.
  */
 public final class LockWatch {
 

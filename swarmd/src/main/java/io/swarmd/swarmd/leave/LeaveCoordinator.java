@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes a node leave its cluster. It is evacuated, and a manager is removed from the Raft group, so that no dead member counts
  * towards the quorum; then its tasks stop, the managers are notified, and its state is erased
- * (docs/reference/identity/members.md, 13.10 and 15.10). Once started, this continues regardless of the managers' responses;
+ * (docs/reference/identity/members.md, 13.6 and 15.6). Once started, this continues regardless of the managers' responses;
  * the caller is warned about failed notifications. Blocks; thread-safe.
  */
 public final class LeaveCoordinator {

@@ -226,7 +226,7 @@ public record ManagerLauncher(Environment environment, Metrics metrics, Options 
 
   /**
    * Updates the address in the member list when this manager was started with another one: it then joins again, which sets the
-   * new address and keeps its raft id (docs/reference/identity/members.md, 13.6 and 13.16). It sends the call to itself, as any
+   * new address and keeps its raft id (docs/reference/identity/members.md, 13.3 and 13.10). It sends the call to itself, as any
    * manager forwards it to the leader. Checks whenever the leader or the members change.
    */
   private static final class AdvertisedAddress implements AutoCloseable {

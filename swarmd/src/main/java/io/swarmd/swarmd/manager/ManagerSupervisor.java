@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs a node's manager while the node has a manager certificate. A manager that was removed from the members does not run again
  * before the node has a new certificate. When starting or joining fails, it retries after a pause
- * (docs/reference/identity/members.md, 15.7 to 15.9).
+ * (docs/reference/identity/members.md, 15.3 to 15.5).
  * A manager whose store fails is stopped, and restarted once its disk has room or its store is repaired.
  * Any thread may call.
  */

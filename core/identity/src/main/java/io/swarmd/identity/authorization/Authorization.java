@@ -122,8 +122,8 @@ public final class Authorization {
   }
 
   /**
-   * Determines the caller and whether it may call; a pure function, with the texts that clients match on (identity sheet, 7.2 to
-   * 7.6).
+   * Determines the caller and whether it may call; a pure function, with the texts that clients match on (identity sheet, 7.1 to
+   * 7.4).
    *
    * @param organization the id of this cluster
    * @param removed whether a node was removed from the cluster

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.stream.StreamSupport;
 
 /**
- * The metadata with which a manager forwards a call to the leader and names the original caller (identity sheet, 7.4 and 7.5;
- * control sheet, 1.7). Trusted only when it comes from a manager.
+ * The metadata with which a manager forwards a call to the leader and names the original caller (identity sheet, 7.2 and 7.3;
+ * control sheet, 1.4). Trusted only when it comes from a manager.
  *
  * @param nodeId empty when the caller had no certificate, like the next two
  * @param organization the caller's cluster

@@ -68,7 +68,7 @@ public final class CertificateChain {
    * end of the chain is accepted.
    *
    * @throws UnknownAuthorityException when no root signed it
-   * @throws IdentityException with the texts of the identity sheet, 9.12
+   * @throws IdentityException with the texts of the identity sheet, section 9
    */
   public static void verify(List<X509Certificate> chain, List<X509Certificate> roots, Instant now) {
     verify(chain, roots, now, Expiry.REFUSED);

@@ -6,7 +6,7 @@ import java.security.cert.X509Certificate;
 
 /**
  * The signer of a node's certificate, as nodes report it: the authority's name and its public key, both as DER. Two roots may
- * have the same name; the key distinguishes them (identity sheet, 10.4).
+ * have the same name; the key distinguishes them (identity sheet, 10.3).
  */
 public record IssuerIdentity(ByteString subject, ByteString publicKey) {
 

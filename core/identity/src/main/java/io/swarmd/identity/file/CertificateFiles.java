@@ -251,7 +251,7 @@ public final class CertificateFiles {
 
   /**
    * Replaces certificate and key together. A manager's key file keeps its headers; a worker has no secrets there and stores its
-   * key unencrypted (identity sheet, 5.4).
+   * key unencrypted (identity sheet, 5.3).
    *
    * @throws IdentityException also when a manager's key file cannot be read, because its headers and lock would be lost
    */

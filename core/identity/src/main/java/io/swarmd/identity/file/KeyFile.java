@@ -108,7 +108,7 @@ public record KeyFile(
   }
 
   /**
-   * Applies the cluster's lock (identity sheet, 11, rules 6 and 7). Returns this same instance when nothing changes, when the
+   * Applies the cluster's lock (identity sheet, 11, rules 3 and 4). Returns this same instance when nothing changes, when the
    * given lock is older, or for a worker's file, which has no data keys. A data key that was unencrypted until now is marked for
    * replacement.
    *

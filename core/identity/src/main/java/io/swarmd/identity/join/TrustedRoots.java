@@ -7,7 +7,7 @@ import io.swarmd.identity.tls.NodeIdentity;
 import java.time.Instant;
 import java.util.Arrays;
 
-/** The roots a node trusts, on disk and in use, as received from its cluster (identity sheet, 9.14). */
+/** The roots a node trusts, on disk and in use, as received from its cluster (identity sheet, 9.10). */
 public record TrustedRoots(NodeIdentity identity, CertificateFiles files) {
 
   /**

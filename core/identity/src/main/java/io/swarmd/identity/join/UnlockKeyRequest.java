@@ -10,7 +10,7 @@ import java.util.function.Function;
 
 /**
  * Requests the managers' unlock key for a node that is about to become a manager: a manager of a locked cluster never stores an
- * unencrypted key on disk (identity sheet, section 5, step 4).
+ * unencrypted key on disk (identity sheet, section 5).
  *
  * @param connector connects with the new manager's credentials
  */

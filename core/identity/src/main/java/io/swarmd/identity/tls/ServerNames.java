@@ -2,7 +2,7 @@ package io.swarmd.identity.tls;
 
 /**
  * The server names (SNI) that clients send in their handshakes. SwarmKit's command line sends the path of the control socket
- * (docs/reference/control/api.md, 1.3), for which Java aborts the handshake.
+ * (docs/reference/control/api.md, 1.2), for which Java aborts the handshake.
  */
 public final class ServerNames {
 

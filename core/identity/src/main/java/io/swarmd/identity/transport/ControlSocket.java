@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The unix socket for controlling a node from its own machine. It uses TLS as SwarmKit's does, but requests no certificate:
- * everybody who may open the file may call (control sheet, 1.1 to 1.5).
+ * everybody who may open the file may call (control sheet, 1.1 to 1.3).
  */
 public final class ControlSocket implements AutoCloseable {
 

@@ -11,7 +11,7 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A key file follows the cluster object: identity sheet, section 11, rules 6 and 7. */
+/** A key file follows the cluster object: identity sheet, section 11, rules 3 and 4. */
 class KeyFileTest {
 
   private static final UnlockKey ONE = UnlockKey.generate(new SecureRandom());

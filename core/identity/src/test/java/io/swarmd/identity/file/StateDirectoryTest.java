@@ -30,7 +30,7 @@ class StateDirectoryTest {
     StateDirectory.open(directory).close();
   }
 
-  /** Identity sheet, 15.10: the directory is kept, because it may be a mount point. */
+  /** Identity sheet, 15.6: the directory is kept, because it may be a mount point. */
   @Test
   void isErasedButForItself() throws IOException {
     Path elsewhere = Files.createDirectories(directory.resolve("elsewhere"));

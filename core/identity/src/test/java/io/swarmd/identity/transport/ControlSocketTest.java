@@ -157,7 +157,7 @@ class ControlSocketTest {
     assertThat(path).hasContent("keep me");
   }
 
-  /** SwarmKit's client sends the socket's path as the server name (control sheet, 1.3). */
+  /** SwarmKit's client sends the socket's path as the server name (control sheet, 1.2). */
   @ParameterizedTest
   @ValueSource(strings = {"/var/run/swarmd.sock",
     "/var/lib/a-directory/with_names/longer/than/any/label/of/a/dns/name/may/be/swarm.sock"})

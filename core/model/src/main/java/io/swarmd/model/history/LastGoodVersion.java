@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The version that advice to roll back leads to (docs/reference/control/api.md, 7.6.8). Lists of versions are oldest first, and
+ * The version that advice to roll back leads to (docs/reference/control/api.md, 7.6.5). Lists of versions are oldest first, and
  * end with the current one. Pure.
  */
 public final class LastGoodVersion {

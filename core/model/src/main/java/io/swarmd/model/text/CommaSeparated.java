@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Parses and writes lists in a single argument: separated by commas, and quoted if a value contains one (control sheet, 17.8). */
+/**
+ * Parses and writes lists in a single argument: separated by commas, and quoted if a value contains one
+ * (control sheet, 17.6).
+ */
 public final class CommaSeparated {
 
   private CommaSeparated() {}

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Formats and parses durations such as {@code 2h45m} or {@code 5s} (control sheet, 17.15). */
+/** Formats and parses durations such as {@code 2h45m} or {@code 5s} (control sheet, 17.13). */
 public final class Durations {
 
   private static final Map<String, Long> NANOS = Map.of("ns", 1L, "us", 1_000L, "µs", 1_000L, "μs", 1_000L, "ms", 1_000_000L,

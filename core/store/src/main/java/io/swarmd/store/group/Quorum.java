@@ -3,7 +3,7 @@ package io.swarmd.store.group;
 import io.swarmd.store.group.ManagerGroup.Member;
 import java.util.List;
 
-/** Whether the managers keep their quorum without one of them (orchestration sheet, 15.3; identity sheet, 13.11). */
+/** Whether the managers keep their quorum without one of them (orchestration sheet, 15.3; identity sheet, 13.7). */
 public final class Quorum {
 
   private Quorum() {}

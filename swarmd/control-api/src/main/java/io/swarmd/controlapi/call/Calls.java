@@ -31,7 +31,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Runs the calls of the Control service. A read sees everything that was committed before it (control sheet, 1.13); a write is
+ * Runs the calls of the Control service. A read sees everything that was committed before it (control sheet, 1.9); a write is
  * one transaction. Every call ends, see {@link Waiting}. Responses are computed and sent by the workers, never on the store's
  * loop. Rules see and write only what the calling user may (teams sheet, section 2). Thread-safe.
  */

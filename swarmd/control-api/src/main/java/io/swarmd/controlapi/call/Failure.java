@@ -11,7 +11,7 @@ import io.swarmd.store.StoreException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Converts exceptions to gRPC errors. Those without a status of their own become UNKNOWN (control sheet, 1.9). */
+/** Converts exceptions to gRPC errors. Those without a status of their own become UNKNOWN (control sheet, 1.5). */
 public final class Failure {
 
   private static final Logger log = LoggerFactory.getLogger(Failure.class);

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /**
  * Measures how long the cluster has had no leader. After more than ten ticks every call that needs the leader ends with an error,
- * including waiting ones (control sheet, 1.11).
+ * including waiting ones (control sheet, 1.7).
  */
 public final class LeaderAbsence {
 
@@ -47,7 +47,7 @@ public final class LeaderAbsence {
     return Refusal.of(Status.UNKNOWN, TEXT);
   }
 
-  /** Returns the error for users, which names the managers that do not answer and says what to do (control sheet, 1.11). */
+  /** Returns the error for users, which names the managers that do not answer and says what to do (control sheet, 1.7). */
   public StatusRuntimeException explainedRefusal() {
     List<Member> members = managers.members();
     String missing = members.stream().filter(member -> !member.reachable())

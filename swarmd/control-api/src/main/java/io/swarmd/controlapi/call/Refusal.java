@@ -13,7 +13,7 @@ public final class Refusal {
 
   private Refusal() {}
 
-  /** For requests without a required field (control sheet, 1.12). */
+  /** For requests without a required field (control sheet, 1.8). */
   public static StatusRuntimeException invalidArgument() {
     return invalidArgument("invalid argument");
   }

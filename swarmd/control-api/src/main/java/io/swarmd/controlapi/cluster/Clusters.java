@@ -162,7 +162,7 @@ public final class Clusters {
     }
   }
 
-  /** Validates cluster specs (control sheet, 9.2 rules 2 to 6). Pure. */
+  /** Validates cluster specs (control sheet, 9.2). Pure. */
   private static final class ClusterRules {
 
     private static final Duration SHORTEST_CERTIFICATE = Duration.ofHours(1);
@@ -286,7 +286,7 @@ public final class Clusters {
     }
   }
 
-  /** The key that encrypts the managers' own keys, if the spec enables autolock (control sheet, 9.2 rule 11). */
+  /** The key that encrypts the managers' own keys, if the spec enables autolock (control sheet, 9.2). */
   private static final class UnlockKeys {
 
     private UnlockKeys() {}

@@ -31,7 +31,7 @@ import java.util.function.Supplier;
  * continue locally. Without a leader calls wait until there is one, or until there has been none for ten ticks. Runs after the
  * role check, so that the caller is known. Thread-safe.
  *
- * <p>Source: identity sheet, section 7; control sheet, 1.7 and 1.11.
+ * <p>Source: identity sheet, section 7; control sheet, 1.4 and 1.7.
  */
 public final class LeaderProxy implements ServerInterceptor {
 

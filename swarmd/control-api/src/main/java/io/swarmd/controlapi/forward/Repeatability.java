@@ -5,7 +5,7 @@ import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.v1.RepetitionProto;
 
-/** When a call may be sent again, as its method declares (docs/reference/identity/certificates.md, 7.8). Pure. */
+/** When a call may be sent again, as its method declares (docs/reference/identity/certificates.md, 7.6). Pure. */
 enum Repeatability {
 
   /** A read, or a write whose repetition changes nothing. The others are those of {@link io.swarmd.api.v1.Repetition}. */

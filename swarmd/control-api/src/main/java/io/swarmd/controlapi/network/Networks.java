@@ -175,7 +175,7 @@ public final class Networks {
     }
   }
 
-  /** Validates subnets, ranges, gateways and auxiliary addresses (control sheet, 8.1 rule 7). Pure. */
+  /** Validates subnets, ranges, gateways and auxiliary addresses (control sheet, 8.1). Pure. */
   private static final class AddressRules {
 
     private static final String PREFIX = "ipam configuration: ";

@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Validates container specs (control sheet, 7.1 rule 8c). Pure. */
+/** Validates container specs (control sheet, 7.1). Pure. */
 final class ContainerRules {
 
   private static final java.time.Duration SHORTEST = java.time.Duration.ofMillis(1);

@@ -8,7 +8,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.stream.Stream;
 
-/** Validates the networks of a service (control sheet, 7.2 rules 12 and 14, 7.3 rules 6a and 6i). Pure. */
+/** Validates the networks of a service (control sheet, 7.2 and 7.3). Pure. */
 final class NetworkUse {
 
   private NetworkUse() {}

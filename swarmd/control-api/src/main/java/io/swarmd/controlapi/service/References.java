@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Validates references to secrets and configs (control sheet, 7.1 rules 6 and 7, 7.2 rule 15). Pure. */
+/** Validates references to secrets and configs (control sheet, 7.1 and 7.2). Pure. */
 final class References {
 
   private static final String SECRET = "secret";

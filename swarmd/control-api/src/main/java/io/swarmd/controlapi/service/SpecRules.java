@@ -110,7 +110,7 @@ final class SpecRules {
     }
   }
 
-  /** Validates the number of tasks and how they are updated (control sheet, 7.1 rules 9 and 10). Pure. */
+  /** Validates the number of tasks and how they are updated (control sheet, 7.1). Pure. */
   private static final class ModeRules {
 
     /** The store and the control loops are not made for more, and a typing error must not fill the managers' memory. */
@@ -176,7 +176,7 @@ final class SpecRules {
     }
   }
 
-  /** Validates endpoint specs (control sheet, 7.1 rule 11). Pure. */
+  /** Validates endpoint specs (control sheet, 7.1). Pure. */
   private static final class EndpointRules {
 
     private EndpointRules() {}
@@ -191,7 +191,7 @@ final class SpecRules {
     }
   }
 
-  /** Validates reservations and limits (control sheet, 7.1 rule 3). Pure. */
+  /** Validates reservations and limits (control sheet, 7.1). Pure. */
   private static final class ResourceRules {
 
     private static final long LEAST_NANO_CPUS = 1_000_000;
@@ -216,7 +216,7 @@ final class SpecRules {
     }
   }
 
-  /** Validates the runtime of a task (control sheet, 7.1 rule 8). Pure. */
+  /** Validates the runtime of a task (control sheet, 7.1). Pure. */
   private static final class RuntimeRules {
 
     private static final int SHORTEST_KIND = 3;

@@ -173,7 +173,7 @@ public final class FrontHandler extends Handler.Abstract {
     }
   }
 
-  /** Reads JSON bodies up to a limit (docs/reference/engine/calls-and-errors.md, 1.1 rules 11 and 12). */
+  /** Reads JSON bodies up to a limit (docs/reference/engine/calls-and-errors.md, 1.1 rules 4 and 5). */
   static final class Body {
 
     /** Limit in bytes; the largest config that a manager accepts is smaller. */
