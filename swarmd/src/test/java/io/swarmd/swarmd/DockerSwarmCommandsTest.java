@@ -49,6 +49,21 @@ class DockerSwarmCommandsTest {
     assertThat(first.output("network", "ls", "-q")).isEmpty();
   }
 
+  @Test
+  void theDefaultAdvertiseAddressAppliesUnlessTheClientGivesOne() throws IOException {
+    try (DockerDrivenNode node = new DockerDrivenNode(base, "beta", "--swarm-default-advertise-addr", "127.0.0.2")) {
+      String everywhere = node.address().replace("127.0.0.1", "0.0.0.0");
+      node.output("swarm", "init", "--listen-addr", everywhere);
+      assertThat(node.output("info", "--format", "{{.Swarm.NodeAddr}}")).isEqualTo("127.0.0.2");
+      node.output("swarm", "leave", "--force");
+      node.output("swarm", "init", "--listen-addr", everywhere, "--advertise-addr", "127.0.0.3");
+      assertThat(node.output("info", "--format", "{{.Swarm.NodeAddr}}")).isEqualTo("127.0.0.3");
+    }
+    try (DockerDrivenNode node = new DockerDrivenNode(base, "gamma", "--swarm-default-advertise-addr", "missing0")) {
+      assertThat(node.docker("swarm", "init").errorMessage()).endsWith("this machine has no interface missing0");
+    }
+  }
+
   /** A client's values become flags of the daemon, and must not be able to become other flags. */
   @Test
   void whatIsNoAddressIsRefused() throws IOException {

@@ -12,13 +12,17 @@ import io.swarmd.api.Annotations;
 import io.swarmd.api.Cluster;
 import io.swarmd.api.Driver;
 import io.swarmd.api.EncryptionKey;
+import io.swarmd.api.IPAMConfig;
+import io.swarmd.api.IPAMOptions;
 import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.ListSecretsRequest;
 import io.swarmd.api.ListVolumesRequest;
+import io.swarmd.api.Network;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.NodeSpec;
 import io.swarmd.api.Secret;
+import io.swarmd.api.Service;
 import io.swarmd.api.Volume;
 import io.swarmd.api.VolumeInfo;
 import io.swarmd.api.VolumeSpec;
@@ -29,6 +33,7 @@ import io.swarmd.identity.lock.KeyLock;
 import io.swarmd.identity.lock.LockedException;
 import io.swarmd.identity.lock.UnlockKey;
 import io.swarmd.identity.remote.KnownManager;
+import io.swarmd.model.engine.PluginRuntime;
 import io.swarmd.swarmd.flags.InvalidOption;
 import io.swarmd.swarmd.flags.Options;
 import io.swarmd.swarmd.takeover.TakeOver;
@@ -268,5 +273,27 @@ class TakeOverTest {
     files.member(ConfChangeType.ConfChangeRemoveNode, 8, OTHER).create(VOLUME);
     assertThat(announced(flags())).contains("mv " + files.directory() + " ", "0 configs, 1 cluster volume\n",
         "such as this machine: install there folders\n");
+  }
+
+  @Test
+  void dryRunNamesOnlyWhatCannotRun() throws IOException {
+    files.create(network("near").build()).create(service("files", PluginRuntime.KIND)).create(service("odd", "other"))
+        .create(network("wide").setIpam(IPAMOptions.newBuilder().addConfigs(IPAMConfig.newBuilder().setSubnet("10.1.0.0/24")))
+            .build());
+    assertThat(announced("--take-over", files.directory().toString(), "--dry-run"))
+        .contains("no node can run them: odd\n", "move their services to overlay networks: wide\n");
+  }
+
+  private static Network.Builder network(String name) {
+    Network.Builder network = Network.newBuilder().setId(name);
+    network.getSpecBuilder().setAnnotations(Annotations.newBuilder().setName(name)).getDriverConfigBuilder().setName("acme/net:1");
+    return network;
+  }
+
+  private static Service service(String name, String runtime) {
+    Service.Builder service = Service.newBuilder().setId(name);
+    service.getSpecBuilder().setAnnotations(Annotations.newBuilder().setName(name)).getTaskBuilder().getGenericBuilder()
+        .setKind(runtime);
+    return service.build();
   }
 }

@@ -10,6 +10,7 @@ import io.swarmd.api.IPAMConfig;
 import io.swarmd.api.ListNetworksRequest;
 import io.swarmd.api.Network;
 import io.swarmd.api.NetworkSpec;
+import io.swarmd.api.Node;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.RemoveNetworkRequest;
 import io.swarmd.api.Service;
@@ -18,6 +19,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.network.GetNetworkExtraOptions;
 import io.swarmd.model.address.Subnet;
+import io.swarmd.model.network.NetworkDrivers;
 import io.swarmd.model.network.SubnetUse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -139,6 +141,25 @@ class NetworkCallsTest {
         .containsExactly(new SubnetUse(Subnet.parse("10.1.0.0/24").orElseThrow(), 6, 250));
     assertThat(control.call(stub -> stub.listNetworks(ListNetworksRequest.newBuilder().setAppdata(request.getAppdata())
         .build())).getNetworks(0).getExtra()).isEqualTo(extra);
+  }
+
+  @Test
+  void aThirdPartyDriverNeedsLocalScopeOnAllNodesThatReportIt() {
+    report("first", "acme/near:1=local,acme/mixed:1=local");
+    report("second", "acme/mixed:1=global");
+    NetworkSpec.Builder network = spec("net");
+    network.getDriverConfigBuilder().setName("acme/near");
+    refused(Code.INVALID_ARGUMENT, "plugin acme/near not supported: swarmd's nodes have acme/mixed:1, acme/near:1", network);
+    network.getDriverConfigBuilder().setName("acme/mixed:1");
+    refused(Code.INVALID_ARGUMENT, NetworkDrivers.globalScopeError("acme/mixed:1"), network);
+    network.getDriverConfigBuilder().setName("acme/near:1");
+    assertThat(create(network).getDriverState().getName()).isEqualTo("acme/near:1");
+  }
+
+  private void report(String nodeId, String drivers) {
+    Node.Builder node = Node.newBuilder().setId(nodeId);
+    node.getDescriptionBuilder().getEngineBuilder().putLabels(NetworkDrivers.LABEL, drivers);
+    control.store.commit(node.build());
   }
 
   @Test

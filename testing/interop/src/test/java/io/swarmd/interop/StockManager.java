@@ -29,7 +29,7 @@ public final class StockManager implements AutoCloseable {
     this.folder = folder;
     lan = new Lan(folder.path());
     Machine machine = lan.machine("stock");
-    engine = new Engine(machine, folder.path().resolve("docker"));
+    engine = new Engine(machine, folder.path().resolve("docker"), Engine.program("--experimental")); // for plugin services
     EngineImage.importInto(engine);
     engine.docker("swarm", "init", "--advertise-addr", lan.address(machine), "--listen-addr", address(),
         "--dispatcher-heartbeat", HEARTBEAT).orFail();

@@ -88,7 +88,7 @@ class NetworkPluginsSoakTest {
     manager.docker("network", "create", "-d", driver, "--scope", "swarm", "near").orFail();
     manager.docker("service", "create", "-d", "--no-resolve-image", "--name", "app", "--mode", "global", "--network", "near",
         "--stop-grace-period", "0s", PythonImage.NAME, "sleep", "10000").orFail();
-    cluster.swarm().awaitRunning("app", 1);
+    await().atMost(Swarm.PATIENCE).until(() -> cluster.swarm().running("app").size() == 1);
     await().atMost(Swarm.PATIENCE).untilAsserted(
         () -> assertThat(manager.docker("service", "ps", "--no-trunc", "app").orFail()).contains("missing plugin"));
 

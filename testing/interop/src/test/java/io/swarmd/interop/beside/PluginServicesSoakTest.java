@@ -73,7 +73,7 @@ class PluginServicesSoakTest {
     String before = worker.docker("plugin", "inspect", "files").orFail();
     apply(second, "");
     awaitError("m2", "plugin already exists: files");
-    cluster.swarm().awaitRunning("files", 2);
+    await().atMost(Swarm.PATIENCE).until(() -> cluster.swarm().running("files").size() == 2);
     cluster.manager().docker("service", "rm", "files").orFail();
     awaitPlugins(List.of(own.getFirst(), cluster.stock()), "");
     assertThat(worker.docker("plugin", "inspect", "files").orFail()).isEqualTo(before);
@@ -111,7 +111,8 @@ class PluginServicesSoakTest {
 
   private void aFailedUpdateLeavesItEnabled() {
     apply(cluster.remote("rclone:missing"), "");
-    awaitError("m2", "not found");
+    awaitError("m2", "missing");
+    assertThat(cluster.swarm().tasks("files")).noneMatch(task -> task.getStatus().getErr().contains("privileges"));
     awaitPlugins(own, "files:latest first true");
     apply(second, "'RCLONE_TRANSFERS=3'");
     awaitError("m2", "variable RCLONE_TRANSFERS of plugin files:latest is not settable");
@@ -141,7 +142,8 @@ class PluginServicesSoakTest {
 
     cluster.worker().stop();
     cluster.worker().start();
-    cluster.manager().docker("service", "update", "-d", "--force", "files").orFail();
+    // The docker CLI crashes on a service without a container.
+    cluster.swarm().swarmctl().shows("service", "update", "--force", "files");
     awaitUpdate();
     // A restart of the plugin would have broken the mount.
     for (Engine engine : own) {

@@ -29,7 +29,8 @@ final class PluginSwarm implements AutoCloseable {
         """.formatted(directory().resolve("registry"), registry));
     machines.client().daemon(directory().resolve("registry.log"), List.of("docker-registry", "serve", config.toString()));
     Machine machine = machines.lan().machine("stock");
-    stock = new Engine(machine, directory().resolve("stock"), Engine.program(SharedEngines.ALLOW_TEST_REGISTRY));
+    stock = new Engine(machine, directory().resolve("stock"),
+        Engine.program(SharedEngines.ALLOW_TEST_REGISTRY, "--experimental"));
     PythonImage.importInto(stock);
     Commands.joinedOrJoining(stock.join(swarm().tokens().getWorker(), machines.ipv4(machine), manager().address()));
     swarm().awaitReady("stock");
@@ -67,6 +68,8 @@ final class PluginSwarm implements AutoCloseable {
   String push(String name, Path plugin, String config) throws IOException {
     String reference = remote(name);
     Files.writeString(plugin.resolve("config.json"), config);
+    // The Engine refuses files that it has stored before.
+    Files.writeString(plugin.resolve("rootfs/version"), name);
     Engine engine = engineOf(manager());
     engine.docker("plugin", "create", reference, plugin.toString()).orFail();
     await("the registry answers").atMost(Swarm.PATIENCE).until(() -> engine.docker("plugin", "push", reference).succeeded());

@@ -37,17 +37,21 @@ record PluginApi(Engine engine) {
     engine.postJson("/plugins/pull?remote=" + encode(wanted.spec().getRemote()) + "&name=" + encode(name), wanted.privileges());
   }
 
-  /** The privileges that a plugin in a registry requests; empty if the registry does not have it. */
-  Optional<JsonNode> privileges(String remote) {
+  /** The privileges that a plugin in a registry requests. Older Engines report none for a missing plugin, so this does too. */
+  List<JsonNode> privileges(String remote) {
     try {
-      return Optional.of(engine.json("/plugins/privileges?remote=" + encode(remote)));
+      return engine.json("/plugins/privileges?remote=" + encode(remote)).valueStream().toList();
     } catch (EngineRefusal unavailable) {
-      return Optional.empty();
+      return List.of();
     }
   }
 
-  /** Creates a plugin without files. */
-  void create(String name, JsonNode config) {
+  /**
+   * Creates a plugin without programs.
+   *
+   * @param uniqueName of its only file, because the Engine refuses a file system that it has stored before
+   */
+  void create(String name, JsonNode config, String uniqueName) {
     byte[] content = config.toString().getBytes(StandardCharsets.UTF_8);
     ByteArrayOutputStream archive = new ByteArrayOutputStream();
     try (TarArchiveOutputStream tar = new TarArchiveOutputStream(archive)) {
@@ -57,6 +61,8 @@ record PluginApi(Engine engine) {
       tar.write(content);
       tar.closeArchiveEntry();
       tar.putArchiveEntry(new TarArchiveEntry("rootfs/"));
+      tar.closeArchiveEntry();
+      tar.putArchiveEntry(new TarArchiveEntry("rootfs/" + uniqueName));
       tar.closeArchiveEntry();
     } catch (IOException impossible) {
       throw new UncheckedIOException(impossible);

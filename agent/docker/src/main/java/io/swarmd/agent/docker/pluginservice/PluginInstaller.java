@@ -1,6 +1,5 @@
 package io.swarmd.agent.docker.pluginservice;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.swarmd.agent.docker.engine.EngineRefusal;
 import java.util.List;
 import java.util.Optional;
@@ -35,13 +34,9 @@ record PluginInstaller(PluginApi api) {
 
   /** The Engine's error does not say which privileges it expects. */
   private String privilegesAdvice(WantedPlugin wanted) {
-    Optional<JsonNode> requested = api.privileges(wanted.spec().getRemote());
-    if (requested.isEmpty()) {
-      return "";
-    }
-    String list = requested.get().valueStream().map(privilege -> privilege.path("Name").asText() + " " + privilege.path("Value"))
-        .collect(Collectors.joining(", "));
-    return "; the plugin requests " + (list.isEmpty() ? "no privileges" : "these privileges: " + list);
+    String list = api.privileges(wanted.spec().getRemote()).stream()
+        .map(privilege -> privilege.path("Name").asText() + " " + privilege.path("Value")).collect(Collectors.joining(", "));
+    return list.isEmpty() ? "" : "; the plugin requests these privileges: " + list;
   }
 
   /** Installs or upgrades the plugin from the task's download, then sets and enables it. One that matches is not restarted. */
@@ -63,7 +58,7 @@ record PluginInstaller(PluginApi api) {
   }
 
   private InstalledPlugin createPlaceholder(WantedPlugin wanted, InstalledPlugin download) {
-    api.create(wanted.name(), download.placeholderFor(wanted));
+    api.create(wanted.name(), download.placeholderFor(wanted), wanted.taskId());
     return findOwn(wanted).orElseThrow(PluginInstaller::removed);
   }
 
@@ -99,8 +94,11 @@ record PluginInstaller(PluginApi api) {
   /** @throws IllegalStateException with Docker's text, if somebody has changed the plugin */
   void requireUnchanged(WantedPlugin wanted) {
     InstalledPlugin plugin = findOwn(wanted).orElseThrow(PluginInstaller::removed);
-    if (plugin.isEnabled() == wanted.spec().getDisabled()) {
-      throw new IllegalStateException(plugin.isEnabled() ? "plugin enabled" : "plugin disabled");
+    if (plugin.isEnabled() && wanted.spec().getDisabled()) {
+      throw new IllegalStateException("plugin enabled");
+    }
+    if (!plugin.isEnabled() && !wanted.spec().getDisabled()) {
+      throw new IllegalStateException("plugin disabled");
     }
   }
 
