@@ -286,7 +286,8 @@ class TakeOverTest {
 
   private static Network.Builder network(String name) {
     Network.Builder network = Network.newBuilder().setId(name);
-    network.getSpecBuilder().setAnnotations(Annotations.newBuilder().setName(name)).getDriverConfigBuilder().setName("acme/net:1");
+    network.getSpecBuilder().setAnnotations(Annotations.newBuilder().setName(name)).getDriverConfigBuilder()
+        .setName("acme/net:1");
     return network;
   }
 

@@ -65,7 +65,8 @@ class NetworkPluginsSoakTest {
       manager = cluster.manager();
       Path plugin = cluster.pluginWith("driver", "ip");
       Files.writeString(plugin.resolve("rootfs/driver.py"), DRIVER);
-      manager.machine().run("bash", "-c", "export DOCKER_HOST=$0; docker export $(docker create $1 sh) | tar -x --skip-old-files -C $2",
+      manager.machine().run("bash", "-c",
+          "export DOCKER_HOST=$0; docker export $(docker create $1 sh) | tar -x --skip-old-files -C $2",
           manager.dockerHost(), PythonImage.NAME, plugin.resolve("rootfs").toString()).orFail();
       aGlobalDriverIsRefused(cluster.push("mesh:1", plugin, CONFIG.formatted("global")));
       servicesUseALocalDriver(cluster.push("bridges:1", plugin, CONFIG.formatted("local")));

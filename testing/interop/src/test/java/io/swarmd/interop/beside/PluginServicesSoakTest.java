@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.Service;
 import io.swarmd.interop.Swarm;
+import io.swarmd.testtools.Checkout;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.Machine;
@@ -60,8 +61,11 @@ class PluginServicesSoakTest {
     }
   }
 
-  private void failuresAppearInTheTasks() {
-    cluster.apply("files", "{'name':'files','remote':'" + first + "'}");
+  /** The manual's request does not grant the mount that this build of the plugin needs. */
+  private void failuresAppearInTheTasks() throws IOException {
+    String request = Files.readString(Checkout.file("docs/services/plugins.md")).split("```")[1];
+    cluster.manager().machine().run("sh", "-c", request.replace("registry.example.com/rclone:1", first)
+        .replace("/run/swarmd-docker.sock", cluster.managerSocket())).orFail();
     awaitError("m2", "requests these privileges: mount [\"" + data + "\"], device [\"/dev/fuse\"]");
     awaitError("stock", "incorrect privileges");
     cluster.manager().docker("service", "rm", "files").orFail();

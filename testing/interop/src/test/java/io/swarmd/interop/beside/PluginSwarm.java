@@ -48,6 +48,10 @@ final class PluginSwarm implements AutoCloseable {
     return machines.nodes().getFirst();
   }
 
+  String managerSocket() {
+    return manager().dockerHost().substring("unix://".length());
+  }
+
   Swarmd worker() {
     return machines.nodes().getLast();
   }
@@ -98,7 +102,7 @@ final class PluginSwarm implements AutoCloseable {
     String body = "{'Name':'" + service + "','TaskTemplate':{'Runtime':'plugin','PluginSpec':" + pluginSpec
         + ",'RestartPolicy':{'Delay':1000000000}},'UpdateConfig':{'Monitor':1000000000,'FailureAction':'continue'}}";
     Commands.retryOnConflict(() -> manager().machine().run("curl", "-sS", "--fail-with-body", "--unix-socket",
-        manager().dockerHost().substring("unix://".length()), "--json", body.replace('\'', '"'), "localhost/services/"
+        managerSocket(), "--json", body.replace('\'', '"'), "localhost/services/"
         + swarm().service(service).map(found -> service + "/update?version=" + found.getMeta().getVersion().getIndex())
             .orElse("create"))).orFail();
   }
