@@ -156,6 +156,8 @@ class AccessCommandsTest {
     assertRejected("teams:\n  a:\n    ports: 80:81", "3: teams.a.ports[0] must be a port or a range");
     assertRejected("oidc:\n  client_id: a\n  issuer: http://id.example.com",
         "3: oidc.issuer must be an address that begins with https");
+    assertRejected("oidc:\n  client_id: a\n  issuer: https://id.example.com\n  ca_certificates: ca.pem",
+        "4: oidc.ca_certificates holds no certificate in PEM form");
     assertRejected("tokens:\n  ci: " + "a".repeat(64), "2: tokens.ci must be sha256: and 64");
     assertRejected("admins: [" + "a,".repeat(1001) + "]", "1: admins has 1001 entries, but the maximum is 1000");
     assertRejected("admins: [" + ("a".repeat(255) + ",").repeat(1100) + "]",

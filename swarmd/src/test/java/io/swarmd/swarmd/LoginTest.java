@@ -319,6 +319,8 @@ class LoginTest {
     login().orFail();
     Iterator<WatchMessage> open = WatchGrpc.newBlockingStub(connector().apply("docker-context:work")).watch(watchOf("config"));
     open.next();
+    assertThat(swarmctl(revoke + "carol").orFail()).doesNotContain("All logins");
+    docker("service ls").orFail();
     assertThat(swarmctl(revoke + "carol@example.org").err()).contains("no login of carol@example.org was being renewed");
     assertThatThrownBy(open::next).isInstanceOf(StatusRuntimeException.class);
     assertThat(docker("service ls").errorMessage()).contains("an admin has ended your login");

@@ -71,6 +71,12 @@ class LoginThroughProxyTest {
         await().atMost(WAIT_TIMEOUT).pollInSameThread().untilAsserted(() ->
             assertThat(swarmctl("login", manager, "--context", "work").text()).contains("Logged in as alice@example.org"));
         assertThat(swarmctl("--context", "work", "node", "ls").orFail()).contains("READY");
+
+        Path otherCa = new OpensslAuthority(Files.createDirectory(base.resolve("other"))).file("ca.pem");
+        Files.writeString(policy, "admins: [alice@example.org]\noidc:\n  issuer: https://" + PROVIDER
+            + "\n  client_id: swarm\n  ca_certificates: |\n" + Files.readString(otherCa).indent(4));
+        swarmctl("--socket", base + "/control", "access", "apply", policy.toString()).orFail();
+        assertThat(swarmctl("login", manager, "--context", "work").text()).contains("not trusted", "oidc.ca_certificates");
       } finally {
         daemon.destroyForcibly().waitFor();
       }

@@ -114,9 +114,13 @@ public final class AccessCommands {
     RevokeLoginsResponse response = in.access().revokeLogins(RevokeLoginsRequest.newBuilder().setUser(user).build());
     in.warn(response.getWarningsList());
     if (response.getRenewedLogins() == 0) {
+      // Managers keep no record of logins without a refresh token, so they cannot tell this user from a mistyped name.
       in.warn(List.of("no login of " + user + " was being renewed: check that 'swarmctl audit' spells the name like that"));
+      in.out().println("If there were logins with exactly the name " + user + ", they have ended.");
+    } else {
+      in.out().println("All logins of " + user + " have ended.");
     }
-    in.out().println("All logins of " + user + " have ended. To prevent new ones, remove the user at the provider.");
+    in.out().println("To prevent new ones, remove the user at the provider.");
   }
 
   /** Contacts no manager. Only the token goes to standard output, so that a script can capture it. */

@@ -100,8 +100,12 @@ public final class OpenIdProvider {
   }
 
   private static StatusRuntimeException unusable(IOException cause) {
-    log.warn("the login provider cannot be used: {}", cause.getMessage());
-    return Status.UNAVAILABLE.withDescription("the login provider cannot be used: " + cause.getMessage()).asRuntimeException();
+    String reason = cause.getMessage();
+    if (OutboundClient.isUntrusted(cause)) {
+      reason += "; the access policy names the provider's CA in oidc.ca_certificates";
+    }
+    log.warn("the login provider cannot be used: {}", reason);
+    return Status.UNAVAILABLE.withDescription("the login provider cannot be used: " + reason).asRuntimeException();
   }
 
   private Fetched current() {

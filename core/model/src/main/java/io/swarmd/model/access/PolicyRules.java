@@ -179,8 +179,8 @@ public final class PolicyRules {
     try {
       if (certificates.length > 0 && CertificateText.containsKey(certificates)) {
         add("oidc.ca_certificates", "holds a private key: give only certificates");
-      } else if (certificates.length > 0) {
-        CertificateText.require(certificates);
+      } else if (certificates.length > 0 && CertificateText.require(certificates).length == 0) {
+        add("oidc.ca_certificates", "holds no certificate in PEM form: give the text of the file, not its name");
       }
     } catch (IllegalArgumentException wrong) {
       add("oidc.ca_certificates", wrong.getMessage());
