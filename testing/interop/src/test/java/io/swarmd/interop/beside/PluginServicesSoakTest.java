@@ -30,8 +30,6 @@ class PluginServicesSoakTest {
        "mounts": [{"source": "%s", "destination": "/data", "type": "bind", "options": ["rbind"]}],
        "env": [{"name": "RCLONE_VERBOSE", "value": "0", "settable": ["value"]}, {"name": "HOME", "value": "/mnt/.home"}]}
       """;
-  private static final String PRIVILEGES = "[{'name':'mount','value':['%s']},{'name':'device','value':['/dev/fuse']},"
-      + "{'name':'capabilities','value':['CAP_SYS_ADMIN']}]";
 
   private PluginSwarm cluster;
   private Path data;
@@ -174,7 +172,9 @@ class PluginServicesSoakTest {
   }
 
   private String spec(String remote, String variables) {
-    return "{'name':'files','remote':'" + remote + "','env':[" + variables + "],'privileges':" + PRIVILEGES.formatted(data) + "}";
+    String privileges = "[{'name':'mount','value':['" + data + "']},{'name':'device','value':['/dev/fuse']},"
+        + "{'name':'capabilities','value':['CAP_SYS_ADMIN']}]";
+    return "{'name':'files','remote':'" + remote + "','env':[" + variables + "],'privileges':" + privileges + "}";
   }
 
   private static String show(Engine engine, String format) {
