@@ -3,7 +3,6 @@ package io.swarmd.model.digest;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.Base64;
 import java.util.HexFormat;
 
 /** SHA-256, without the checked exception. Pure. */
@@ -28,11 +27,6 @@ public final class Sha256 {
   /** In lower case. */
   public static String hex(byte[] bytes) {
     return HexFormat.of().formatHex(newDigest().digest(bytes));
-  }
-
-  /** Of the text in UTF-8, without padding, as a PKCE challenge is written. */
-  public static String base64Url(String text) {
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(of(text));
   }
 
   /** Of the text in UTF-8. */
