@@ -118,6 +118,7 @@ class GroupSelectionTest {
     assertThat(selectedFor("README.md", "docs/deleted page.md", "docs/reference/volume-backups.md", "docs/web-ui.png")).isEmpty();
     assertThat(selectedFor("docs/services/volume-backups.md")).containsExactly("manual");
     assertThat(selectedFor(FILES.stream().filter(path -> path.endsWith(".md") && !path.contains("/src/")).toArray(String[]::new)))
-        .containsExactly("servers", "servers-12", "maintenance-12", "disaster", "maintenance", "installed-manual", "manual");
+        .containsExactly("plugins", "servers", "servers-12", "maintenance-12", "disaster", "maintenance", "installed-manual",
+            "manual", "newer-engine");
   }
 }
