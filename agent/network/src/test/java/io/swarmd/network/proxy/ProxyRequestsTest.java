@@ -339,9 +339,10 @@ class ProxyRequestsTest {
     assertThat(proxy.get("http://tls.test/.well-known/acme-challenge/token")).endsWith("token.print=200");
   }
 
+  /** Before HAProxy 2.9, only the client's timeout of an hour closes it. */
   @Test
   void silentConnectionIsClosedWhileARequestMayWait(@TempDir Path other) throws IOException {
-    try (RunningProxy hasty = new RunningProxy(other, text -> text.replaceAll("(timeout client\\S*) \\d+s", "$1 2s"))) {
+    try (RunningProxy hasty = new RunningProxy(other, text -> text.replaceAll("(timeout client\\S*) \\d+[sh]", "$1 2s"))) {
       hasty.serve(route("localhost").setPlain(true));
       var waiting = hasty.machine.daemon(other.resolve("curl.log"), List.of("curl", "http://localhost/stall"));
       await().until(() -> hasty.taskLog().contains("/stall"));
