@@ -90,8 +90,12 @@ public final class NetworkDrivers {
     if (reported.containsKey(driver)) {
       return reported.get(driver) == Scope.LOCAL ? Optional.empty() : Optional.of(globalScopeError(driver));
     }
-    String others = reported.isEmpty() ? "" : ": swarmd's nodes have " + String.join(", ", reported.keySet());
-    return Optional.of("plugin " + driver + " not supported" + others);
+    return Optional.of("plugin " + driver + " not supported" + alternatives(reported.keySet()));
+  }
+
+  /** Continues the error about an unknown driver, whose name often only lacks the tag. */
+  public static String alternatives(Set<String> reported) {
+    return reported.isEmpty() ? "" : ": swarmd's nodes have " + String.join(", ", reported);
   }
 
   public static String globalScopeError(String driver) {

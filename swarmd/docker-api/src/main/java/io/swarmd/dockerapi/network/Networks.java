@@ -213,7 +213,7 @@ public final class Networks {
       drivers.rejectGlobalScope(driver);
     }
     if (!isLocal) {
-      drivers.awaitReport(driver);
+      drivers.requireInSwarm(driver);
     }
   }
 

@@ -12,6 +12,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 
 /** Checks the third-party driver of a new network at this node's Engine. */
@@ -30,12 +31,21 @@ record ThirdPartyDrivers(Managers managers, LocalEngine engine) {
     }
   }
 
-  /** Waits until the managers know a plugin that was enabled here a moment ago. After a timeout, they reject the network. */
-  void awaitReport(String driver) {
-    if (!isEnabledHere(driver)) {
+  /** Rejects a driver that no node has, with the Engine's error. */
+  void requireInSwarm(String driver) {
+    if (isEnabledHere(driver)) {
+      awaitReport(driver);
       return;
     }
-    for (int poll = 0; poll < MAX_POLLS && !isReported(driver); poll++) {
+    Set<String> reported = reportedDrivers();
+    if (!reported.contains(driver)) {
+      throw new Failure(404, "plugin \"" + driver + "\" not found" + NetworkDrivers.alternatives(reported));
+    }
+  }
+
+  /** Waits until the managers know a plugin that was enabled here a moment ago. After a timeout, they reject the network. */
+  private void awaitReport(String driver) {
+    for (int poll = 0; poll < MAX_POLLS && !reportedDrivers().contains(driver); poll++) {
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
   }
@@ -46,8 +56,7 @@ record ThirdPartyDrivers(Managers managers, LocalEngine engine) {
         .anyMatch(plugin -> plugin.path("Enabled").asBoolean() && plugin.path("Name").asText().equals(driver));
   }
 
-  private boolean isReported(String driver) {
-    return NetworkDrivers.reportedBy(managers.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList())
-        .containsKey(driver);
+  private Set<String> reportedDrivers() {
+    return NetworkDrivers.reportedBy(managers.control().listNodes(ListNodesRequest.getDefaultInstance()).getNodesList()).keySet();
   }
 }

@@ -84,7 +84,7 @@ class NetworkPluginsSoakTest {
   }
 
   private void servicesUseALocalDriver(String driver) throws IOException {
-    assertThat(manager.docker("network", "create", "-d", driver, "--scope", "swarm", "near").text()).contains("not supported");
+    assertThat(manager.docker("network", "create", "-d", driver, "--scope", "swarm", "near").text()).contains("not found");
     manager.docker("plugin", "install", "--grant-all-permissions", driver).orFail();
     manager.docker("network", "create", "-d", driver, "--scope", "swarm", "near").orFail();
     manager.docker("service", "create", "-d", "--no-resolve-image", "--name", "app", "--mode", "global", "--network", "near",
