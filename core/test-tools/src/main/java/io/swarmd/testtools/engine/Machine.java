@@ -108,8 +108,10 @@ public final class Machine implements AutoCloseable {
   public void plugInto(String here, String there) {
     String cable = "sw" + firstProcess;
     ip("link", "add", cable, "type", "veth", "peer", "name", "eth0", "netns", Long.toString(firstProcess));
-    ip("address", "add", here + "/24", "dev", cable);
+    // A route to the whole subnet would cut this machine off from real hosts in it.
+    ip("address", "add", here + "/24", "dev", cable, "noprefixroute");
     ip("link", "set", cable, "up");
+    ip("route", "add", there, "dev", cable, "src", here);
     useCable(there, here);
   }
 
