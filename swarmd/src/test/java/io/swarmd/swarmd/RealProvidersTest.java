@@ -17,6 +17,7 @@ import io.swarmd.testtools.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Iterator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -124,6 +125,7 @@ class RealProvidersTest {
       String refreshToken = ownRefreshToken();
 
       swarm.admin("access revoke " + ALICE).orFail();
+      long revokedInSecond = Instant.now().getEpochSecond();
 
       assertThat(laptop.docker("service ls").errorMessage()).contains("an admin has ended your login");
       assertThat(swarm.logInWithRefreshToken(provider.endpoint("token_endpoint"), refreshToken).body())
@@ -132,6 +134,8 @@ class RealProvidersTest {
       laptop.swarmctl(swarm.login(), browser::visit).orFail();
       laptop.docker("service ls").orFail();
       assertThat(browser.logInAt(page).statusCode()).isEqualTo(200);
+      // auth_time has whole seconds, so a login in the second of the revocation may be the earlier one.
+      await().until(() -> Instant.now().getEpochSecond() > revokedInSecond);
       try (WebVisitor phone = new WebVisitor("alice")) {
         laptop.swarmctl(swarm.login() + " --device", phone::visit).orFail();
       }
