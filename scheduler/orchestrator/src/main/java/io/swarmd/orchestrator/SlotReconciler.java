@@ -209,9 +209,14 @@ final class SlotReconciler {
 
   private void followNode(Service service, Slot slot, Collection<Task> tasks, StoreView view, Instant now) {
     Service version = SlotVersions.of(service, slot, 0);
-    NodePlan plan = NodePlan.of(node(slot.nodeId(), service, view), tasks,
+    Optional<Node> node = node(slot.nodeId(), service, view);
+    TaskDrift drift = new TaskDrift(service, id -> view.get(Table.NODE, id));
+    NodePlan plan = NodePlan.of(node, tasks,
         ServiceConstraints.of(version.getSpec().getTask()).and(Teams.constraints(service, view)),
-        new TaskDrift(service, id -> view.get(Table.NODE, id)), service.getWaitsForOthers(), all -> updatable(service, all));
+        drift, service.getWaitsForOthers(), all -> updatable(service, all));
+    if (node.filter(NodeFitness::holdsGlobalTasks).isPresent() && plan.stopsOutdatedTask(drift) && updates.takeOver(service)) {
+      return;
+    }
     List<Unit.Write> writes = new ArrayList<>(Writes.vacate(plan.shutDown(), view));
     plan.delete().stream().map(Writes::delete).forEach(writes::add);
     if (plan.create()) {

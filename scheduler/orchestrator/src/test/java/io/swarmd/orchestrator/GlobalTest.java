@@ -15,13 +15,20 @@ import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.UpdateConfig;
+import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Table;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class GlobalTest {
 
@@ -110,6 +117,74 @@ class GlobalTest {
     assertThat(rig.wanted("g")).singleElement()
         .satisfies(task -> assertThat(task.getSpec().getForceUpdate()).isEqualTo(1));
     assertThat(rig.service("g").hasUpdateStatus()).isFalse();
+  }
+
+  private void updateWith(UpdateConfig.UpdateOrder order) {
+    update(now -> TestObjects.updated(now, forced(now).getSpec().toBuilder()
+        .setUpdate(UpdateConfig.newBuilder().setParallelism(1).setOrder(order))));
+  }
+
+  private List<String> replacements() {
+    return rig.wanted("g").stream().map(Task::getId).filter(id -> !id.startsWith("t-")).toList();
+  }
+
+  private void finishUpdate() {
+    for (int step = 0; step < 10; step++) {
+      rig.tasks("g").filter(task -> task.getStatus().getState() != task.getDesiredState()).toList()
+          .forEach(task -> rig.report(task.getId(), task.getDesiredState()).settle());
+    }
+    rig.pass(Duration.ofMinutes(1));
+    assertThat(rig.service("g").getUpdateStatus().getState()).isEqualTo(UpdateState.COMPLETED);
+    assertThat(rig.wanted("g")).allMatch(task -> task.getSpec().getForceUpdate() == 1);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"START_FIRST", "STOP_FIRST"})
+  void aNodeThatChangesDuringAnUpdateWaitsForItsTurn(UpdateConfig.UpdateOrder order) {
+    given("n1", "n2", "n3");
+    updateWith(order);
+    List.of("n1", "n2", "n3").forEach(id -> set(id, State.UNKNOWN, Availability.ACTIVE));
+    assertThat(rig.wanted("g")).extracting(Task::getId).contains("t-n1", "t-n2", "t-n3").hasSize(4);
+    finishUpdate();
+  }
+
+  @Test
+  void aNodeThatChangesDoesNotGetTheVersionOfAPausedUpdate() {
+    given("n1", "n2");
+    updateWith(UpdateConfig.UpdateOrder.START_FIRST);
+    rig.report(replacements().getFirst(), TaskState.FAILED).settle();
+    assertThat(rig.service("g").getUpdateStatus().getState()).isEqualTo(UpdateState.PAUSED);
+    List.of("n1", "n2").forEach(id -> set(id, State.UNKNOWN, Availability.ACTIVE));
+    assertThat(rig.wanted("g")).extracting(Task::getId).contains("t-n1", "t-n2");
+  }
+
+  @Test
+  void aNodeBackFromPauseStartsFirstIfTheServiceDoes() {
+    given("n1");
+    set("n1", State.READY, Availability.PAUSE);
+    updateWith(UpdateConfig.UpdateOrder.START_FIRST);
+    set("n1", State.READY, Availability.ACTIVE);
+    assertThat(rig.wanted("g")).extracting(Task::getId).contains("t-n1").hasSize(2);
+    finishUpdate();
+  }
+
+  @Test
+  void aNodeBackFromPauseJoinsTheUpdate() {
+    given("n1", "n2");
+    set("n2", State.READY, Availability.PAUSE);
+    updateWith(UpdateConfig.UpdateOrder.STOP_FIRST);
+    set("n2", State.READY, Availability.ACTIVE);
+    assertThat(replacements()).hasSize(1);
+    finishUpdate();
+  }
+
+  @Test
+  @Timeout(value = 1, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aNodeThatRunsAPreparedTaskTooEarlyDoesNotBlockTheLeader() {
+    given("n1");
+    updateWith(UpdateConfig.UpdateOrder.STOP_FIRST);
+    rig.report(replacements().getFirst(), TaskState.RUNNING).settle();
+    finishUpdate();
   }
 
   @Test

@@ -54,6 +54,11 @@ public record NodePlan(boolean create, List<Task> shutDown, List<Task> delete) {
     return new NodePlan(kept.isEmpty(), wanted(others), List.of());
   }
 
+  /** Whether it shuts down a running task of an earlier version. */
+  public boolean stopsOutdatedTask(TaskDrift drift) {
+    return shutDown.stream().anyMatch(task -> task.getStatus().getState() == TaskState.RUNNING && drift.dirty(task));
+  }
+
   private static List<Task> wanted(Collection<Task> tasks) {
     return tasks.stream().filter(TaskStates::wanted).toList();
   }

@@ -113,7 +113,9 @@ public final class SlotUpdate {
   }
 
   private static boolean isPreparing(RollingUpdate update, Slot slot, UpdateStep.Keep keep, StoreView view) {
-    return !UpdateStep.released(keep.kept()) && keep.others().size() == 1
+    // A faulty node may run a task that it was to prepare. The update would find it up at once, and adopt it forever.
+    boolean runs = keep.kept().getStatus().getState() == TaskState.RUNNING;
+    return !runs && !UpdateStep.released(keep.kept()) && keep.others().size() == 1
         && preparesFirst(update, slot, keep.kept(), keep.others(), view);
   }
 

@@ -5,6 +5,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateConfig.FailureAction;
+import io.swarmd.api.UpdateConfig.UpdateOrder;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.model.drift.TaskDrift;
 import io.swarmd.model.restart.Completion;
@@ -12,6 +13,7 @@ import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.model.update.SpecChange;
 import io.swarmd.model.update.Survival;
 import io.swarmd.model.update.UpdateRule;
 import io.swarmd.orchestrator.slot.Slots;
@@ -225,6 +227,23 @@ public final class UpdateSupervisor {
 
   private void takeTurns(RollingUpdate update) {
     update.takeTurns().forEach(slot -> work.want(slot, Reason.UPDATE));
+  }
+
+  /**
+   * Asks for an update to replace an outdated task that was found outside of one. An unfinished update checks all slots again
+   * before it completes.
+   *
+   * @return false if the caller may replace the task at once, because that breaks no promise of the update's configuration
+   */
+  public boolean takeOver(Service service) {
+    if (updates.containsKey(service.getId()) || SpecChange.isUpdating(service)) {
+      return true;
+    }
+    if (UpdateRule.of(service).order() == UpdateOrder.START_FIRST) {
+      work.wantService(service.getId());
+      return true;
+    }
+    return false;
   }
 
   /** Ends the update of a service that is deleted or has a new spec. */
