@@ -130,8 +130,9 @@ class BackupPowerCutsSoakTest {
     SERVER.switchOn();
   }
 
-  /** The leader continues the interrupted run, and refuses another until then. */
+  /** The leader continues the interrupted runs, and refuses a restore until then, except between two runs. */
   private static void awaitEndOfRuns() {
+    awaitOutput("volumes=$(swarmctl volume ls --local) && [[ $volumes != *'is waiting for other backups'* ]]");
     awaitOutput("swarmctl stack restore --dry-run shop");
   }
 
