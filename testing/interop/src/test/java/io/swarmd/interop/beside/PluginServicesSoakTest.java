@@ -4,7 +4,9 @@ import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.Service;
+import io.swarmd.api.Task;
 import io.swarmd.interop.Swarm;
+import io.swarmd.interop.Swarmd;
 import io.swarmd.testtools.Checkout;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.engine.Engine;
@@ -55,6 +57,7 @@ class PluginServicesSoakTest {
       aFailedUpdateLeavesItEnabled();
       itIsEnabledAgainAfterAChangeByHand();
       itsVolumesOutliveTasksAndDaemons();
+      aPluginThatDockerInstalledIsAdopted();
       itIsRemovedUnlessInUse();
     }
   }
@@ -150,6 +153,17 @@ class PluginServicesSoakTest {
     // A restart of the plugin would have broken the mount.
     for (Engine engine : own) {
       assertThat(engine.in(engine.container("writer").orElseThrow(), "cat /shared/$HOSTNAME").orFail()).contains("written");
+    }
+  }
+
+  private void aPluginThatDockerInstalledIsAdopted() throws IOException {
+    List<String> ids = ids();
+    try (Swarmd successor = cluster.replaceStockNode("successor")) {
+      String nodeId = cluster.swarm().awaitReady("successor").getId();
+      await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(cluster.swarm().running("files"))
+          .extracting(Task::getNodeId).contains(nodeId));
+      assertThat(ids()).isEqualTo(ids);
+      successor.docker("swarm", "leave").orFail();
     }
   }
 
