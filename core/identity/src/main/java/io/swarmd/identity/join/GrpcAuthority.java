@@ -2,6 +2,7 @@ package io.swarmd.identity.join;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelOption;
 import io.swarmd.api.CAGrpc;
 import io.swarmd.api.GetRootCACertificateRequest;
 import io.swarmd.api.GetRootCACertificateResponse;
@@ -34,26 +35,31 @@ import java.util.function.Supplier;
 final class GrpcAuthority implements AuthorityConnection {
 
   private static final int CALL_SECONDS = 5;
+  /** A node without a certificate has just started. On a slow machine, loading TLS and gRPC takes most of its first calls. */
+  private static final int JOIN_CALL_SECONDS = 30;
+  private static final int CONNECT_MILLIS = 5000;
 
   private final String address;
   private final ManagedChannel channel;
+  private final int callSeconds;
   private final Consumer<Boolean> onClose;
 
-  private GrpcAuthority(String address, ManagedChannel channel, Consumer<Boolean> onClose) {
+  private GrpcAuthority(String address, ManagedChannel channel, int callSeconds, Consumer<Boolean> onClose) {
     this.address = address;
     this.channel = channel;
+    this.callSeconds = callSeconds;
     this.onClose = onClose;
   }
 
   /** To any server, without verification. */
   static AuthorityConnector unverified(KnownManagers managers) {
-    return (except, remote) -> remote(managers, managers.select(except), NodeChannels::unverified);
+    return (except, remote) -> remote(managers, managers.select(except), JOIN_CALL_SECONDS, NodeChannels::unverified);
   }
 
   /** To managers verified by the roots, without a client certificate. */
   static AuthorityConnector anonymous(KnownManagers managers, RootCertificates roots) {
     return (except, remote) -> remote(
-        managers, managers.select(except), target -> NodeChannels.anonymous(roots, target));
+        managers, managers.select(except), JOIN_CALL_SECONDS, target -> NodeChannels.anonymous(roots, target));
   }
 
   /**
@@ -66,15 +72,17 @@ final class GrpcAuthority implements AuthorityConnection {
     return (except, remote) -> {
       Optional<Path> local = remote ? Optional.empty() : controlSocket.get();
       return local.isPresent()
-          ? new GrpcAuthority(local.get().toString(), ControlSocket.channel(local.get()).build(), worked -> {})
-          : remote(managers, managers.select(except), target -> NodeChannels.toAuthority(identity, target));
+          ? new GrpcAuthority(local.get().toString(), ControlSocket.channel(local.get()).build(), CALL_SECONDS, worked -> {})
+          : remote(managers, managers.select(except), CALL_SECONDS, target -> NodeChannels.toAuthority(identity, target));
     };
   }
 
   private static AuthorityConnection remote(
-      KnownManagers managers, KnownManager manager, Function<String, NettyChannelBuilder> channel) {
-    return new GrpcAuthority(manager.address(), channel.apply(manager.address()).build(),
-        worked -> managers.ended(manager, worked));
+      KnownManagers managers, KnownManager manager, int callSeconds, Function<String, NettyChannelBuilder> channel) {
+    // A wrong address fails sooner than a slow call.
+    NettyChannelBuilder builder =
+        channel.apply(manager.address()).withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS);
+    return new GrpcAuthority(manager.address(), builder.build(), callSeconds, worked -> managers.ended(manager, worked));
   }
 
   @Override
@@ -89,7 +97,7 @@ final class GrpcAuthority implements AuthorityConnection {
   @Override
   public CompletableFuture<byte[]> rootCertificate() {
     CallAnswer<GetRootCACertificateResponse> answer = new CallAnswer<>(this::failure);
-    CAGrpc.newStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
+    CAGrpc.newStub(channel).withDeadlineAfter(callSeconds, TimeUnit.SECONDS)
         .getRootCACertificate(GetRootCACertificateRequest.getDefaultInstance(), answer);
     return answer.future().thenApply(response -> response.getCertificate().toByteArray());
   }
@@ -97,7 +105,7 @@ final class GrpcAuthority implements AuthorityConnection {
   @Override
   public CompletableFuture<IssueNodeCertificateResponse> issue(IssueNodeCertificateRequest request) {
     CallAnswer<IssueNodeCertificateResponse> answer = new CallAnswer<>(this::failure);
-    NodeCAGrpc.newStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
+    NodeCAGrpc.newStub(channel).withDeadlineAfter(callSeconds, TimeUnit.SECONDS)
         .issueNodeCertificate(request, answer);
     return answer.future();
   }
@@ -105,7 +113,7 @@ final class GrpcAuthority implements AuthorityConnection {
   @Override
   public CompletableFuture<NodeCertificateStatusResponse> status(String nodeId) {
     CallAnswer<NodeCertificateStatusResponse> answer = new CallAnswer<>(this::failure);
-    NodeCAGrpc.newStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
+    NodeCAGrpc.newStub(channel).withDeadlineAfter(callSeconds, TimeUnit.SECONDS)
         .nodeCertificateStatus(NodeCertificateStatusRequest.newBuilder().setNodeId(nodeId).build(), answer);
     return answer.future();
   }
@@ -114,7 +122,7 @@ final class GrpcAuthority implements AuthorityConnection {
   @Override
   public CompletableFuture<KeyLock> unlockKey() {
     CallAnswer<GetUnlockKeyResponse> answer = new CallAnswer<>(this::failure);
-    CAGrpc.newStub(channel).withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
+    CAGrpc.newStub(channel).withDeadlineAfter(callSeconds, TimeUnit.SECONDS)
         .getUnlockKey(GetUnlockKeyRequest.getDefaultInstance(), answer);
     return answer.future().thenApply(GrpcAuthority::lock).exceptionallyCompose(failure ->
         FailureCause.of(failure) instanceof AuthorityFailure known && known.unknownCall()

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
+import io.grpc.Context;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -62,6 +63,7 @@ class RealJoinTest {
   private final LinkedBlockingQueue<Caller> callers = new LinkedBlockingQueue<>();
   private final RealEnvironment environment = new RealEnvironment();
   private final EventLoop loop = environment.newLoop("join-test");
+  private final LinkedBlockingQueue<Long> secondsLeft = new LinkedBlockingQueue<>();
   private volatile IssueNodeCertificateRequest last;
   private Server server;
   private KnownManagers managers;
@@ -72,6 +74,7 @@ class RealJoinTest {
     @Override
     public void getRootCACertificate(
         GetRootCACertificateRequest request, StreamObserver<GetRootCACertificateResponse> call) {
+      secondsLeft.add(Context.current().getDeadline().timeRemaining(TimeUnit.SECONDS));
       call.onNext(GetRootCACertificateResponse.newBuilder()
           .setCertificate(ByteString.copyFrom(cluster.authority().roots().bundle())).build());
       call.onCompleted();
@@ -83,6 +86,7 @@ class RealJoinTest {
     public void issueNodeCertificate(
         IssueNodeCertificateRequest request, StreamObserver<IssueNodeCertificateResponse> call) {
       callers.add(Caller.current());
+      secondsLeft.add(Context.current().getDeadline().timeRemaining(TimeUnit.SECONDS));
       last = request;
       call.onNext(IssueNodeCertificateResponse.newBuilder().setNodeId("n1").build());
       call.onCompleted();
@@ -137,6 +141,13 @@ class RealJoinTest {
       assertThat(renewed.get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS).nodeId()).isEqualTo("n1");
     }
     assertThat(callers.take().nodeId()).isEqualTo("n1");
+  }
+
+  /** Each try connects anew, so more tries would not help. */
+  @Test
+  void theCallsOfAJoinLeaveTimeForASlowMachine() throws Exception {
+    join();
+    assertThat(secondsLeft).hasSize(2).allMatch(seconds -> seconds > 5);
   }
 
   @Test
