@@ -158,13 +158,28 @@ class PluginServicesSoakTest {
 
   private void aPluginThatDockerInstalledIsAdopted() throws IOException {
     List<String> ids = ids();
-    try (Swarmd successor = cluster.replaceStockNode("successor")) {
+    try (Swarmd successor = replaceStockNode("successor")) {
       String nodeId = cluster.swarm().awaitReady("successor").getId();
       await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(cluster.swarm().running("files"))
           .extracting(Task::getNodeId).contains(nodeId));
       assertThat(ids()).isEqualTo(ids);
       successor.docker("swarm", "leave").orFail();
     }
+  }
+
+  /** The stock Engine is killed, as it would remove its plugins otherwise. Then swarmd joins with it. */
+  private Swarmd replaceStockNode(String name) throws IOException {
+    Engine stock = cluster.stock();
+    String address = cluster.swarm().awaitReady("stock").getStatus().getAddr();
+    stock.kill();
+    Path state = stock.certificates().getParent();
+    Files.move(state, state.resolveSibling("swarm.before"));
+    stock.start();
+    Path directory = cluster.directory().resolve(name);
+    Swarmd node = new Swarmd(stock.machine(), address, directory, "--executor", "docker", "--engine-addr", stock.address(),
+        "--hostname", name, "--listen-engine-api", "unix://" + directory.resolve("docker.sock"));
+    node.enter("join", "--token", cluster.swarm().tokens().getWorker(), cluster.manager().address());
+    return node;
   }
 
   private void itIsRemovedUnlessInUse() {

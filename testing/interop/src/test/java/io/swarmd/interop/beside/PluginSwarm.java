@@ -64,19 +64,6 @@ final class PluginSwarm implements AutoCloseable {
     return stock;
   }
 
-  /** The stock Engine is killed, as it would remove its plugins otherwise. swarmd joins with it; the caller closes that node. */
-  Swarmd replaceStockNode(String name) throws IOException {
-    stock.kill();
-    Path state = stock.certificates().getParent();
-    Files.move(state, state.resolveSibling("swarm.before"));
-    stock.start();
-    Path own = directory().resolve(name);
-    Swarmd node = new Swarmd(stock.machine(), machines.ipv4(stock.machine()), own, "--executor", "docker",
-        "--engine-addr", stock.address(), "--hostname", name, "--listen-engine-api", "unix://" + own.resolve("docker.sock"));
-    node.enter("join", "--token", swarm().tokens().getWorker(), manager().address());
-    return node;
-  }
-
   List<Engine> engines() {
     return List.of(engineOf(manager()), engineOf(worker()), stock);
   }
