@@ -46,6 +46,7 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -290,6 +291,11 @@ final class RaftNode implements Incoming.Host, Outgoing.Host {
   @Override
   public void appending(PeerId leader, AppendEntriesRequestProto request, long acknowledged) {
     running().ifPresent(now -> now.comparison().check(leader, request, acknowledged));
+  }
+
+  @Override
+  public boolean hasStored(TermIndex entry) {
+    return running().filter(now -> now.comparison().hasStored(entry)).isPresent();
   }
 
   @Override

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /** Compares a point of another manager's history with this one. It reads no objects, whose encoding depends on the release. */
@@ -38,6 +39,17 @@ record LocalHistory(StateKeeper keeper, RaftLog log) {
   /** A forgotten vote allows two leaders in one term, so equal terms are not enough. */
   private static boolean differs(LogEntryProto entry, StateReport other) {
     return entry.getTerm() != other.getTerm() || (other.getEntryChecksum() != 0 && other.getEntryChecksum() != checksum(entry));
+  }
+
+  /** Whether this very entry is synced. One that a snapshot has replaced counts. */
+  boolean hasStored(TermIndex entry) {
+    try {
+      TermIndex own = log.getTermIndex(entry.getIndex());
+      return own == null ? entry.getIndex() <= log.getSnapshotIndex()
+          : own.equals(entry) && entry.getIndex() <= log.getFlushIndex();
+    } catch (IllegalArgumentException | IllegalStateException closed) {
+      return false;
+    }
   }
 
   long lastIndex() {

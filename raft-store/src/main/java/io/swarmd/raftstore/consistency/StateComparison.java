@@ -24,6 +24,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -157,6 +158,10 @@ public final class StateComparison {
         outvoted(leader.toRatis());
       }
     }
+  }
+
+  public boolean hasStored(TermIndex entry) {
+    return history.hasStored(entry);
   }
 
   public StateReport respond(StateReport request) {

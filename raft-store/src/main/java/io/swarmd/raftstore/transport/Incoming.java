@@ -23,6 +23,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 
 /** Handles calls from peers; a service for the node's gRPC server. */
 public final class Incoming {
@@ -75,6 +76,11 @@ public final class Incoming {
      * @param acknowledged the last index that the leader knows this manager to have had, or -1
      */
     default void appending(PeerId leader, AppendEntriesRequestProto request, long acknowledged) {}
+
+    /** Whether the log has synced this entry, and so all before it. */
+    default boolean hasStored(TermIndex entry) {
+      return true;
+    }
 
     default InstallSnapshotReplyProto install(RaftServer server, InstallSnapshotRequestProto chunk) throws IOException {
       return server.installSnapshot(chunk);
@@ -214,6 +220,8 @@ public final class Incoming {
             .whenComplete((reply, failure) -> {
               if (failure != null) {
                 end(status(failure));
+              } else if (isFalseSuccess(request, reply)) {
+                end(Status.UNAVAILABLE.withDescription("the entries were not stored: send them again").asException());
               } else {
                 acknowledge(reply);
               }
@@ -221,6 +229,12 @@ public final class Incoming {
       } catch (Exception failure) {
         end(status(failure));
       }
+    }
+
+    /** Ratis ignores a request that starts at the index of one that it is still writing, but acknowledges all its entries. */
+    private boolean isFalseSuccess(AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
+      return reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS && request.getEntriesCount() > 0
+          && !host.hasStored(TermIndex.valueOf(request.getEntriesList().getLast()));
     }
 
     private synchronized void opened() {
