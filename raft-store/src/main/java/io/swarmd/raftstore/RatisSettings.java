@@ -80,6 +80,8 @@ final class RatisSettings {
   private static void log(RaftProperties properties, RaftSettings settings) {
     // Ratis' own entry after each of ours would double the syncs; followers learn the commit index from heartbeats.
     Log.setLogMetadataEnabled(properties, false);
+    // Otherwise a follower drops a request that starts at the index of one that it is still writing, also a new leader's.
+    Log.setAppendEntriesComposeEnabled(properties, false);
     Log.setSegmentSizeMax(properties, SEGMENT);
     // A segment stays in the heap while a follower or the state machine is at it. By default, six more would.
     Log.setSegmentCacheNumMax(properties, 0);

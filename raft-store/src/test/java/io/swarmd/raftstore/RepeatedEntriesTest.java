@@ -3,6 +3,7 @@ package io.swarmd.raftstore;
 import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.raftstore.transport.OrderedAppends;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -15,15 +16,17 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.util.AutoCloseableLock;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A leader sends entries again, and one more, while a slow follower is still writing them. */
+/** A slow follower is still writing an entry when a longer request starts at the same index. */
 class RepeatedEntriesTest {
   @TempDir Path root;
 
-  @Test
-  void theFollowerKnowsWhichEntryRatisHasDropped() throws Exception {
+  @ParameterizedTest(name = "from a new leader: {0}")
+  @ValueSource(booleans = {false, true})
+  void theFollowerStoresTheLaterRequest(boolean fromNewLeader) throws Exception {
     try (TestCluster cluster = new TestCluster(root).start(2)) {
       cluster.put("a", "1");
       cluster.awaitEqual();
@@ -31,29 +34,37 @@ class RepeatedEntriesTest {
       RaftServer.Division division = follower.running().orElseThrow().division();
       RaftPeerId leader = cluster.leader().raftNode().running().orElseThrow().division().getId();
       cluster.leader().close();
-      TermIndex last = division.getRaftLog().getLastEntryTermIndex();
-      TermIndex first = TermIndex.valueOf(division.getInfo().getCurrentTerm() + 1, last.getIndex() + 1);
-      TermIndex second = TermIndex.valueOf(first.getTerm(), first.getIndex() + 1);
-      AppendEntriesRequestProto.Builder request = AppendEntriesRequestProto.newBuilder().setLeaderTerm(first.getTerm())
-          .setPreviousLog(last.toProto()).setLeaderCommit(last.getIndex());
-      request.getServerRequestBuilder().setRequestorId(leader.toByteString()).setReplyId(division.getId().toByteString())
-          .getRaftGroupIdBuilder().setId(division.getMemberId().getGroupId().toByteString());
+      long term = division.getInfo().getCurrentTerm() + 1;
+      long laterTerm = fromNewLeader ? term + 1 : term;
+      AppendEntriesRequestProto first = request(division, leader, term, 1);
+      AppendEntriesRequestProto later = request(division, leader, laterTerm, 2);
+      long index = first.getEntries(0).getIndex();
 
+      OrderedAppends appends = new OrderedAppends(follower::hasStored);
       CompletableFuture<AppendEntriesReplyProto> reply;
       try (AutoCloseableLock _ = ((RaftLogBase) division.getRaftLog()).writeLock()) {
-        var _ = division.getRaftServer().appendEntriesAsync(request.addEntries(entry(first)).build());
-        reply = division.getRaftServer().appendEntriesAsync(request.addEntries(entry(second)).build());
+        var _ = appends.append(division.getRaftServer(), first);
+        reply = appends.append(division.getRaftServer(), later);
       }
 
-      assertThat(reply.get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS).getMatchIndex()).isEqualTo(second.getIndex());
-      assertThat(follower.hasStored(second)).isFalse();
-      assertThat(follower.hasStored(first)).isTrue();
-      assertThat(follower.hasStored(TermIndex.valueOf(first.getTerm() + 1, first.getIndex()))).isFalse();
+      assertThat(reply.get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS).getMatchIndex()).isEqualTo(index + 1);
+      assertThat(follower.hasStored(TermIndex.valueOf(laterTerm, index))).isTrue();
+      assertThat(follower.hasStored(TermIndex.valueOf(laterTerm, index + 1))).isTrue();
+      assertThat(follower.hasStored(TermIndex.valueOf(laterTerm, index + 2))).isFalse();
+      assertThat(follower.hasStored(TermIndex.valueOf(laterTerm + 1, index))).isFalse();
     }
   }
 
-  private static LogEntryProto entry(TermIndex at) {
-    return LogEntryProto.newBuilder().setTerm(at.getTerm()).setIndex(at.getIndex())
-        .setMetadataEntry(MetadataProto.getDefaultInstance()).build();
+  private static AppendEntriesRequestProto request(RaftServer.Division follower, RaftPeerId leader, long term, int entries) {
+    TermIndex last = follower.getRaftLog().getLastEntryTermIndex();
+    AppendEntriesRequestProto.Builder request = AppendEntriesRequestProto.newBuilder().setLeaderTerm(term)
+        .setPreviousLog(last.toProto()).setLeaderCommit(last.getIndex());
+    request.getServerRequestBuilder().setRequestorId(leader.toByteString()).setReplyId(follower.getId().toByteString())
+        .getRaftGroupIdBuilder().setId(follower.getMemberId().getGroupId().toByteString());
+    for (int i = 1; i <= entries; i++) {
+      request.addEntries(LogEntryProto.newBuilder().setTerm(term).setIndex(last.getIndex() + i)
+          .setMetadataEntry(MetadataProto.getDefaultInstance()));
+    }
+    return request.build();
   }
 }

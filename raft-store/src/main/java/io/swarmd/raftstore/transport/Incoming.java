@@ -77,7 +77,7 @@ public final class Incoming {
      */
     default void appending(PeerId leader, AppendEntriesRequestProto request, long acknowledged) {}
 
-    /** Whether the log has synced this entry, and so all before it. */
+    /** Whether the log has synced this entry, and so all before it. The default keeps hosts of earlier releases working. */
     default boolean hasStored(TermIndex entry) {
       return true;
     }
@@ -105,9 +105,11 @@ public final class Incoming {
   }
 
   private final Host host;
+  private final OrderedAppends appends;
 
   public Incoming(Host host) {
     this.host = host;
+    this.appends = new OrderedAppends(host::hasStored);
   }
 
   /** The service definition to bind. */
@@ -216,12 +218,10 @@ public final class Incoming {
         host.appending(sender.peer(), request, sender.acknowledged());
         host.admit(sender.peer());
         opened();
-        server.appendEntriesAsync(request)
+        appends.append(server, request)
             .whenComplete((reply, failure) -> {
               if (failure != null) {
                 end(status(failure));
-              } else if (isFalseSuccess(request, reply)) {
-                end(Status.UNAVAILABLE.withDescription("the entries were not stored: send them again").asException());
               } else {
                 acknowledge(reply);
               }
@@ -229,12 +229,6 @@ public final class Incoming {
       } catch (Exception failure) {
         end(status(failure));
       }
-    }
-
-    /** Ratis ignores a request that starts at the index of one that it is still writing, but acknowledges all its entries. */
-    private boolean isFalseSuccess(AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
-      return reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS && request.getEntriesCount() > 0
-          && !host.hasStored(TermIndex.valueOf(request.getEntriesList().getLast()));
     }
 
     private synchronized void opened() {
