@@ -214,7 +214,8 @@ final class SlotReconciler {
     NodePlan plan = NodePlan.of(node, tasks,
         ServiceConstraints.of(version.getSpec().getTask()).and(Teams.constraints(service, view)),
         drift, service.getWaitsForOthers(), all -> updatable(service, all));
-    if (node.filter(NodeFitness::holdsGlobalTasks).isPresent() && plan.stopsOutdatedTask(drift) && updates.takeOver(service)) {
+    if (node.filter(NodeFitness::holdsGlobalTasks).isPresent() && plan.stopsOutdatedTask(drift) && updates.needsUpdate(service)) {
+      updates.requestUpdate(service);
       return;
     }
     List<Unit.Write> writes = new ArrayList<>(Writes.vacate(plan.shutDown(), view));

@@ -1,7 +1,6 @@
 package io.swarmd.orchestrator.update;
 
 import io.swarmd.api.Service;
-import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateConfig.FailureAction;
@@ -17,7 +16,6 @@ import io.swarmd.model.update.SpecChange;
 import io.swarmd.model.update.Survival;
 import io.swarmd.model.update.UpdateRule;
 import io.swarmd.orchestrator.slot.Slots;
-import io.swarmd.orchestrator.startorder.DependentRestarts;
 import io.swarmd.orchestrator.update.RollingUpdate.Stage;
 import io.swarmd.orchestrator.work.Reason;
 import io.swarmd.orchestrator.work.TimedQueue;
@@ -25,14 +23,10 @@ import io.swarmd.orchestrator.work.Worklist;
 import io.swarmd.orchestrator.work.Writes;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import io.swarmd.store.Unit;
 import io.swarmd.store.rules.ReadinessGate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -71,7 +65,7 @@ public final class UpdateSupervisor {
 
   public UpdateSupervisor(Worklist work) {
     this.work = work;
-    this.statuses = new UpdateStatuses();
+    this.statuses = new UpdateStatuses(work);
   }
 
   /** Call this for every service when a leader starts. */
@@ -229,21 +223,20 @@ public final class UpdateSupervisor {
     update.takeTurns().forEach(slot -> work.want(slot, Reason.UPDATE));
   }
 
-  /**
-   * Asks for an update to replace an outdated task that was found outside of one. An unfinished update checks all slots again
-   * before it completes.
-   *
-   * @return false if the caller may replace the task at once, because that breaks no promise of the update's configuration
-   */
-  public boolean takeOver(Service service) {
-    if (updates.containsKey(service.getId()) || SpecChange.isUpdating(service)) {
-      return true;
-    }
-    if (UpdateRule.of(service).order() == UpdateOrder.START_FIRST) {
+  /** Whether an outdated task that was found outside of an update must be left to one, to keep what its configuration promises. */
+  public boolean needsUpdate(Service service) {
+    return isUnfinished(service) || UpdateRule.of(service).order() == UpdateOrder.START_FIRST;
+  }
+
+  /** Starts an update for such a task. An unfinished update checks all slots again before it completes. */
+  public void requestUpdate(Service service) {
+    if (!isUnfinished(service)) {
       work.wantService(service.getId());
-      return true;
     }
-    return false;
+  }
+
+  private boolean isUnfinished(Service service) {
+    return updates.containsKey(service.getId()) || SpecChange.isUpdating(service);
   }
 
   /** Ends the update of a service that is deleted or has a new spec. */
@@ -519,78 +512,6 @@ public final class UpdateSupervisor {
 
   public Optional<Instant> nextDue() {
     return ends.next();
-  }
-
-  /**
-   * Pending changes of update statuses, in order, with one write at a time for each service. Each write reads the service
-   * again. It is dropped when the service is deleted or has another spec by then.
-   */
-  private final class UpdateStatuses {
-
-    /** A change, and a test for the spec of its update. */
-    private record Wanted(Predicate<ServiceSpec> spec, StatusChange change) {}
-
-    private final Map<String, ArrayDeque<Wanted>> services = new HashMap<>();
-
-    void want(Service service, StatusChange change) {
-      want(service.getId(), spec -> RollingUpdate.isSameUpdate(service.getSpec(), spec), change);
-    }
-
-    void want(String serviceId, RollingUpdate update, StatusChange change) {
-      want(serviceId, update::isTo, change);
-    }
-
-    private void want(String serviceId, Predicate<ServiceSpec> spec, StatusChange change) {
-      services.computeIfAbsent(serviceId, id -> new ArrayDeque<>()).add(new Wanted(spec, change));
-      work.want(Worklist.whole(serviceId), Reason.STATUS);
-    }
-
-    /** Whether the service's update is about to be paused or rolled back. */
-    boolean stopping(Service service) {
-      return services.getOrDefault(service.getId(), new ArrayDeque<>()).stream().anyMatch(wanted ->
-          (wanted.change() instanceof StatusChange.Pause || wanted.change() instanceof StatusChange.RollBack)
-              && wanted.spec().test(service.getSpec()) && wanted.change().applyTo(service).isPresent());
-    }
-
-    void forget(String serviceId) {
-      services.remove(serviceId);
-    }
-
-    /** Proposes the next change that applies to the service. */
-    void write(String serviceId, StoreView view, Instant now) {
-      ArrayDeque<Wanted> queue = services.getOrDefault(serviceId, new ArrayDeque<>());
-      while (!queue.isEmpty()) {
-        Wanted next = queue.getFirst();
-        Optional<Service> changed = view.get(Table.SERVICE, serviceId)
-            .filter(service -> next.spec().test(service.getSpec())).flatMap(next.change()::applyTo);
-        if (changed.isPresent()) {
-          propose(next, changed.get(), view, now);
-          return;
-        }
-        queue.removeFirst();
-      }
-      services.remove(serviceId);
-    }
-
-    private void propose(Wanted next, Service changed, StoreView before, Instant at) {
-      String serviceId = changed.getId();
-      Slot whole = Worklist.whole(serviceId);
-      List<Unit.Write> writes = new ArrayList<>();
-      writes.add(new Unit.Update<>(Table.SERVICE, changed));
-      if (next.change() instanceof StatusChange.Complete) {
-        writes.addAll(DependentRestarts.restart(changed, before));
-      }
-      if (next.change() instanceof StatusChange.RollBack) {
-        before.get(Table.SERVICE, serviceId).ifPresent(service -> writes.addAll(Writes.history(service, changed, before, at)));
-      }
-      work.launch(whole, writes, EnumSet.of(Reason.STATUS), (view, now) -> {
-        ArrayDeque<Wanted> queue = services.get(serviceId);
-        if (queue != null && queue.peekFirst() == next) {
-          queue.removeFirst();
-          work.want(whole, Reason.STATUS);
-        }
-      });
-    }
   }
 
   /** @deprecated ignores the task's node and the other tasks of its slot: use {@link #taskChanged(Task, StoreView, Instant)} */
