@@ -143,7 +143,7 @@ class RealJoinTest {
     assertThat(callers.take().nodeId()).isEqualTo("n1");
   }
 
-  /** Each try connects anew, so more tries would not help. */
+  /** Each try opens a new connection, so more tries would not help. */
   @Test
   void theCallsOfAJoinLeaveTimeForASlowMachine() throws Exception {
     join();
