@@ -177,10 +177,15 @@ class DataMistakesSoakTest {
           > /run/systemd/system/swarmd.service.d/crash.conf
         systemctl daemon-reload
         systemctl restart swarmd""");
-    awaitNodes();
+    // The node is still listed as ready while its daemon starts, so wait for a response from it.
+    MANAGER.awaitSuccess("swarmctl volume ls --local | grep '^" + stack.volume() + " ' | grep -v unknown");
 
-    MANAGER.run("systemd-run swarmctl volume restore --force " + stack.volume());
-    home.awaitSuccess("systemctl show -P ExecMainStatus swarmd | grep -x $(kill -l SYS)");
+    MANAGER.run("systemd-run -u early-restore swarmctl volume restore --force " + stack.volume());
+    try {
+      home.awaitSuccess("systemctl show -P ExecMainStatus swarmd | grep -x $(kill -l SYS)");
+    } finally {
+      System.out.println(MANAGER.attempt("journalctl -u early-restore").text());
+    }
     assertThat(home.run("cd /var/lib/docker/volumes; ls " + stack.volume() + "*/swarmd-restores"))
         .as("the journal is in the spare volume alone").hasLineCount(1).startsWith(stack.volume() + ".before-");
     requireRestoreOutlivesPowerLoss(stack, home);
