@@ -73,7 +73,7 @@ class ImageCommandsTest {
   @Test
   void pruneRequiresConfirmation() {
     assertThat(line.run("image", "prune")).isEqualTo(255);
-    assertThat(line.err).endsWith("Continue? [y/N] Error: nothing was removed\n");
+    assertThat(line.err).endsWith("Continue? [y/N] Error: nothing was removed: without a terminal, confirm with --force\n");
     assertThat(prunes).isEmpty();
     line.typed = "y";
     assertThat(line.shows("image", "prune")).isEqualTo("w1: myapp:1, myapp:latest\nw1: fedcba987654\nFreed: 1.5 KiB\n");

@@ -305,7 +305,7 @@ class StackVolumesTest {
     assertThat(line.shows("volume", "ls", "-q")).isEmpty();
     assertThat(line.run("volume", "rm", "--force", "shop_data", "--node", "m1")).isNotZero();
     assertThat(line.err).contains("This deletes volume shop_data with all its data on m1. Its home on w1 is kept. Continue?",
-        "nothing was removed");
+        "nothing was removed: without a terminal, confirm with --yes");
   }
 
   private List<Mount> updatedMounts() {

@@ -21,7 +21,6 @@ import io.swarmd.model.feature.Need;
 import io.swarmd.model.text.PastedText;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
-import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Group;
 import io.swarmd.swarmctl.command.Invocation;
@@ -168,10 +167,9 @@ public final class BackupCommands {
     if (!names.contains(name)) {
       throw Lookup.unknown("backup target", name, () -> names);
     }
-    if (!in.on(FORCE.name()) && !in.confirms("No more backups will be sent to " + name
-        + ", and its password is deleted from the swarm. Its backups cannot be restored without your copy of the password.")) {
-      throw new CommandException("nothing was removed");
-    }
+    in.confirm(FORCE, "No more backups will be sent to " + name
+        + ", and its password is deleted from the swarm. Its backups cannot be restored without your copy of the password.",
+        "nothing was removed");
     in.backupTargets().removeBackupTarget(RemoveBackupTargetRequest.newBuilder().setName(name).build());
     in.out().println(name);
   }

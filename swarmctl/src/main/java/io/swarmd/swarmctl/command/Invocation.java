@@ -298,8 +298,8 @@ public final class Invocation {
     return Optional.ofNullable(session.environment().apply(name));
   }
 
-  /** Says what is about to happen and asks whether to go on. */
-  public boolean confirms(String warning) {
+  /** Asks whether to continue. Returns the first character of the answer, or -1 if there is no input. */
+  private int ask(String warning) {
     err().print(warning + " Continue? [y/N] ");
     err().flush();
     try {
@@ -309,16 +309,21 @@ public final class Invocation {
       while (rest != '\n' && input().available() > 0) {
         rest = input().read();
       }
-      return answer == 'y' || answer == 'Y';
+      return answer;
     } catch (IOException silence) {
-      return false;
+      return -1;
     }
   }
 
   /** Fails with the message unless the user confirms the warning or has set the flag. */
   public void confirm(Flag skipPrompt, String warning, String abortMessage) {
-    if (!on(skipPrompt.name()) && !confirms(warning)) {
-      throw new CommandException(abortMessage);
+    if (on(skipPrompt.name())) {
+      return;
+    }
+    int answer = ask(warning);
+    if (answer != 'y' && answer != 'Y') {
+      String hint = answer < 0 ? ": without a terminal, confirm with --" + skipPrompt.name() : "";
+      throw new CommandException(abortMessage + hint);
     }
   }
 

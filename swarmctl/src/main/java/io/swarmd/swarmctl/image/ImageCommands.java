@@ -100,9 +100,9 @@ public final class ImageCommands {
 
   private static void prune(Invocation in) {
     boolean isDryRun = in.on(DRY_RUN.name());
-    if (!isDryRun && !in.on(FORCE.name()) && !in.confirms("This removes all images from all nodes unless a service, its "
-        + "rollback version or a container uses them. Images that are not in a registry cannot be recovered.")) {
-      throw new CommandException("nothing was removed");
+    if (!isDryRun) {
+      in.confirm(FORCE, "This removes all images from all nodes unless a service, its rollback version or a container uses them. "
+          + "Images that are not in a registry cannot be recovered.", "nothing was removed");
     }
     PruneImagesResponse gone = in.images().prune(PruneImagesRequest.newBuilder().setDryRun(isDryRun).build());
     explainErrors(in, gone.getNodesList());

@@ -120,11 +120,11 @@ final class VolumeRestoreCommand {
         .findFirst();
     // A node may have files at any path, also without a home.
     boolean mayReplace = present.isPresent() || VolumeNames.isDirectory(in.argument());
-    if (mayReplace && !in.on(FORCE.name()) && !in.confirms("This stops the tasks of volume " + in.argument()
-        + ", and replaces its files with the backup of " + time(snapshot)
-        + (snapshot.hasSize() ? " (" + Amounts.bytes(snapshot.getSize()) + ")" : "") + ". The current files are kept for a day."
-        + node.flatMap(chosen -> present.map(volume -> homeMoveNotice(volume, chosen))).orElse(""))) {
-      throw new CommandException("nothing was restored");
+    if (mayReplace) {
+      in.confirm(FORCE, "This stops the tasks of volume " + in.argument()
+          + ", and replaces its files with the backup of " + time(snapshot)
+          + (snapshot.hasSize() ? " (" + Amounts.bytes(snapshot.getSize()) + ")" : "") + ". The current files are kept for a day."
+          + node.flatMap(chosen -> present.map(volume -> homeMoveNotice(volume, chosen))).orElse(""), "nothing was restored");
     }
     VolumeBackupState state =
         VolumeRunWatch.awaitSuccess(in, in.argument(), in.volumeBackups().restoreVolume(request.build()));
@@ -170,11 +170,9 @@ final class VolumeRestoreCommand {
     Stream.of(AT, NODE, TARGET).filter(flag -> in.given(flag.name())).findFirst().ifPresent(flag -> {
       throw new UsageException(UNDO.name() + " cannot be combined with " + flag.name());
     });
-    if (!in.on(FORCE.name()) && !in.confirms("This stops the tasks of volume " + in.argument()
+    in.confirm(FORCE, "This stops the tasks of volume " + in.argument()
         + ", and puts back its files from " + (in.given(FROM.name()) ? in.text(FROM.name()) : "before the last restore")
-        + ". The current files are kept for a day.")) {
-      throw new CommandException("nothing was changed");
-    }
+        + ". The current files are kept for a day.", "nothing was changed");
     VolumeRun run = LeaderRelease.call(in, Need.UNDO_RESTORE,
         () -> in.volumeBackups().undoVolumeRestore(request(in).setSourceVolume(in.text(FROM.name())).build()));
     in.out().println(restored(in, VolumeRunWatch.awaitSuccess(in, in.argument(), run)) + " has its previous files again");
