@@ -24,8 +24,8 @@ public final class OrderedAppends {
   }
 
   /** Replies with success only after the request's last entry is synced. A heartbeat does not wait for the disk. */
-  public CompletableFuture<AppendEntriesReplyProto> append(RaftServerAsynchronousProtocol server, AppendEntriesRequestProto request)
-      throws IOException {
+  public CompletableFuture<AppendEntriesReplyProto> append(RaftServerAsynchronousProtocol server,
+      AppendEntriesRequestProto request) throws IOException {
     if (request.getEntriesCount() == 0) {
       return server.appendEntriesAsync(request);
     }

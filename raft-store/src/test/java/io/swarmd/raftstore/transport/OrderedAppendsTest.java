@@ -56,7 +56,8 @@ class OrderedAppendsTest {
     assertThat(appends.append(new Ratis(write), ENTRY)).isNotDone();
     AppendEntriesReplyProto refusal = reply(AppendResult.NOT_LEADER);
 
-    assertThat(appends.append(replyingWith(SUCCESS), AppendEntriesRequestProto.getDefaultInstance())).isCompletedWithValue(SUCCESS);
+    assertThat(appends.append(replyingWith(SUCCESS), AppendEntriesRequestProto.getDefaultInstance()))
+        .isCompletedWithValue(SUCCESS);
     assertThat(appends.append(replyingWith(refusal), ENTRY)).isCompletedWithValue(refusal);
   }
 
