@@ -322,7 +322,7 @@ public final class Invocation {
     }
     int answer = ask(warning);
     if (answer != 'y' && answer != 'Y') {
-      String hint = answer < 0 ? ": without a terminal, confirm with --" + skipPrompt.name() : "";
+      String hint = answer < 0 ? ": without a terminal, confirm with " + skipPrompt.name() : "";
       throw new CommandException(abortMessage + hint);
     }
   }
