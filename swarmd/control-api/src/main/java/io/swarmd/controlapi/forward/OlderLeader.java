@@ -2,6 +2,7 @@ package io.swarmd.controlapi.forward;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.grpc.Context;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -50,20 +51,30 @@ record OlderLeader(Store store, Node node) {
       }
     };
     return new SimpleForwardingServerCallListener<>(relay.apply(naming)) {
-      private boolean rejected;
+      private Q request;
 
       @Override
-      public void onMessage(Q request) {
-        Optional<String> refusal = rejectionReason(request);
-        rejected = refusal.isPresent();
-        refusal.ifPresentOrElse(why -> call.close(Status.FAILED_PRECONDITION.withDescription(why), new Metadata()),
-            () -> super.onMessage(request));
+      public void onMessage(Q message) {
+        request = message;
+        super.onMessage(message);
       }
 
+      /** All calls that can be rejected are unary, and their relay sends nothing before this. */
       @Override
       public void onHalfClose() {
-        if (!rejected) {
+        if (request == null || rejectionReason(request).isEmpty()) {
           super.onHalfClose();
+          return;
+        }
+        // A manager that has just started may not have applied the leader's upgrade yet.
+        Runnable decide = Context.current().wrap(this::rejectOrForward);
+        var _ = store.readBarrier().whenComplete((_, _) -> decide.run());
+      }
+
+      private void rejectOrForward() {
+        if (!call.isCancelled()) {
+          rejectionReason(request).ifPresentOrElse(
+              why -> call.close(Status.FAILED_PRECONDITION.withDescription(why), new Metadata()), super::onHalfClose);
         }
       }
     };
@@ -78,7 +89,8 @@ record OlderLeader(Store store, Node node) {
 
   private Optional<String> rejectionReason(Object request) {
     StoreView view = store.view();
-    return needOf(request, view).filter(need -> need.release().isUnknownTo(node.getDescription()))
+    Node leader = view.get(Table.NODE, node.getId()).orElse(node);
+    return needOf(request, view).filter(need -> need.release().isUnknownTo(leader.getDescription()))
         .flatMap(need -> UpgradeGate.rejection(view, need));
   }
 

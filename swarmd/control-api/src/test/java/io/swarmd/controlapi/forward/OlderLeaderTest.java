@@ -13,8 +13,11 @@ import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.v1.ExplainTasksRequest;
 import io.swarmd.api.v1.WaitingGrpc;
 import io.swarmd.model.release.Release;
+import io.swarmd.store.Store;
 import io.swarmd.store.Table;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 
@@ -27,14 +30,45 @@ class OlderLeaderTest extends ProxiedManagers {
   }
 
   private Channel followerOf(Release release) {
+    applyLeader(release);
+    serve("follower", followerStore.store(), calledBy(SELF), proxy(Port.CONTROL_SOCKET));
+    return channel("follower");
+  }
+
+  private void applyLeader(Release release) {
     Node.Builder leader = Node.newBuilder().setId(LEADER.nodeId()).setRole(NodeRole.MANAGER);
     leader.getDescriptionBuilder().setHostname("m1").setCanManage(true).setRelease(release.number());
     followerStore.group().elect(0);
     environment.runDue();
     followerStore.commit(leader.build());
     deposeFollower();
-    serve("follower", followerStore.store(), calledBy(SELF), proxy(Port.CONTROL_SOCKET));
-    return channel("follower");
+  }
+
+  /** The follower's store, which is behind the others until the future completes. */
+  private Store behindUntil(CompletableFuture<Void> caughtUp) {
+    return (Store) Proxy.newProxyInstance(Store.class.getClassLoader(), new Class<?>[] {Store.class}, (_, method, arguments) ->
+        method.getName().equals("readBarrier") ? caughtUp : method.invoke(followerStore.store(), arguments));
+  }
+
+  @Test
+  void aFollowerCatchesUpBeforeItTakesTheLeaderForOlder() {
+    serve(LEADER.address(), leaderStore.store());
+    applyLeader(Release.FIRST);
+    CompletableFuture<Void> caughtUp = new CompletableFuture<>();
+    serve("follower", followerStore.store(), calledBy(SELF),
+        new LeaderProxy(Port.CONTROL_SOCKET, environment, behindUntil(caughtUp), managers, member -> channel(member.address())));
+    CreateServiceRequest.Builder request = request().toBuilder();
+    request.getSpecBuilder().getAnnotationsBuilder().putLabels("swarmd.schedule", "0 3 * * *");
+    Future<?> answer = ControlGrpc.newFutureStub(channel("follower")).createService(request.build());
+    environment.runDue();
+    assertThat(answer.isDone()).isFalse();
+
+    applyLeader(Release.CURRENT);
+    caughtUp.complete(null);
+    environment.runDue();
+
+    assertThat(answer.state()).isEqualTo(Future.State.SUCCESS);
+    assertThat(leaderStore.view().all(Table.SERVICE)).extracting(Table.SERVICE::objectName).containsExactly("web");
   }
 
   @Test
