@@ -59,7 +59,7 @@ record OlderLeader(Store store, Node node) {
         super.onMessage(message);
       }
 
-      /** All calls that can be rejected are unary, and their relay sends nothing before this. */
+      // All calls that can be rejected are unary, and their relay sends nothing before this.
       @Override
       public void onHalfClose() {
         if (request == null || rejectionReason(request).isEmpty()) {
