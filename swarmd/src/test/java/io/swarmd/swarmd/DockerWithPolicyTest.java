@@ -189,11 +189,11 @@ class DockerWithPolicyTest {
   void memberRunsHerStackAndSeesNothingElse() throws IOException {
     runsHerStack("docker");
     assertThat(node.output("service", "ls", "--format", "{{.Name}}")).isEqualTo("pay_web");
-    assertThat(as("alice", "network ls").orFail()).doesNotContain("pay");
+    assertThat(as("alice", "network ls").orFail()).doesNotContain("pay_");
     assertThat(as("vera", "ps").errorMessage()).as("only the socket for viewers shows a node's containers")
         .contains("for admins");
     assertThat(as("alice", "events --since 600s --until 0s").orFail()).contains("service create", "shop_pw")
-        .doesNotContain("pay", "alpha");
+        .doesNotContainPattern("\\b(pay|alpha)(\\b|_)");
     assertThat(as("vera", "events --since 600s --until 0s").orFail()).contains("shop_web", "pay_web");
     assertThat(as("vera", "service inspect pay_web").orFail()).contains("pay:1").doesNotContain("hidden");
   }

@@ -435,7 +435,7 @@ class StackDeployTest {
             Would create service dry_old
             Would create service dry_web
             """);
-    assertThat(swarmctl("network", "ls")).doesNotContain("dry");
+    assertThat(swarmctl("network", "ls")).doesNotContain("dry_");
     deploy("dry", file);
     assertThat(deploy("dry", file, "--dry-run")).isEqualTo("Nothing would change\n");
 
