@@ -18,6 +18,7 @@ import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.model.rollout.RequestCounts.Counts;
 import io.swarmd.model.route.ProxySecrets;
+import io.swarmd.model.route.Route;
 import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.stack.RevisionText;
 import io.swarmd.model.time.WireTime;
@@ -28,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -223,6 +225,48 @@ class ShapedDeploysTest {
 
     assertThat(revision.getRestored()).isTrue();
     assertThat(revision.getFailure().getMessage()).contains("9999");
+  }
+
+  private ServiceSpec.Builder routed(String routes) {
+    return labelled(app(1, Program.GOOD), Route.LABEL, routes);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a.test:9999 plain, b.test:9999 plain", "a.test:8080 plain, b.test:9999 plain", "c.test:9999 plain"})
+  void wrongPortOfARouteIsRejectedBeforeAnyWrite(String routes) {
+    given(routed("a.test:8080 plain, b.test:8080 plain"));
+
+    shop.submit(shop.request(routed(routes), web(1, Program.GOOD)));
+    StackRevision revision = shop.outcome();
+
+    assertThat(RevisionText.detail(revision))
+        .isEqualTo("service shop_app does not listen on port 9999, only on 8080; kept revision 1");
+    assertThat(RevisionText.wayOut(revision).orElseThrow()).contains("--accept-changes").doesNotContain("longer to start");
+    assertThat(revision.getStepsList()).noneMatch(DeployStep::hasStartedAt);
+    assertThat(shop.deploy(routed("c.test:8080 plain")).getGood()).isTrue();
+  }
+
+  @Test
+  void routeChangesIfTheNodeCannotTellThePorts() {
+    given(routed("a.test:8080 plain, b.test:8080 plain"));
+    shop.swarm.cluster.managers().forEach(manager -> manager.setTaskProbes((_, _) -> new CompletableFuture<>()));
+
+    StackRevision revision = shop.deploy(routed("a.test:8080 plain, b.test:9999 plain"));
+
+    assertThat(revision.getGood()).isTrue();
+    assertThat(revision.getWarningsList()).isEmpty();
+  }
+
+  @Test
+  void newRouteOrPublishedPortThatNothingListensOnWarns() {
+    String problem = "service shop_app does not listen on port ";
+
+    assertThat(shop.deploy(published(1, Program.WRONG_PORT)).getWarningsList()).singleElement().asString()
+        .startsWith(problem + "8080, only on 8081");
+    assertThat(shop.deploy(routed("a.test:8080 plain")).getWarningsList()).noneMatch(warning -> warning.startsWith(problem));
+    assertThat(shop.deploy(routed("a.test:8080 plain, b.test:9999 plain")).getWarningsList()).singleElement().asString()
+        .startsWith(problem + "9999, only on 8080");
+    assertThat(shop.deploy(web(1, Program.SLOW)).getWarningsList()).isEmpty();
   }
 
   @Test

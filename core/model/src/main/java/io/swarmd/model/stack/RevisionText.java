@@ -49,10 +49,17 @@ public final class RevisionText {
         : revision.getWaitMessage();
   }
 
-  /** Images are checked before any service is written. */
   private static String restoration(StackRevision failed) {
-    boolean wroteNothing = failed.getFailure().getReason() == DeployFailure.Reason.IMAGE_MISSING;
-    return (wroteNothing ? "kept revision " : "restored revision ") + failed.getBase();
+    return (wroteNothing(failed) ? "kept revision " : "restored revision ") + failed.getBase();
+  }
+
+  /** Images, and the routes of services that keep their tasks, are checked before any service is written. */
+  private static boolean wroteNothing(StackRevision failed) {
+    if (failed.getFailure().getReason() == DeployFailure.Reason.IMAGE_MISSING) {
+      return true;
+    }
+    return failed.getFailure().getDeclaredPort() != 0 && StackRecord.step(failed, failed.getFailure().getService())
+        .filter(step -> step.getProgress() == DeployStep.Progress.PENDING).isPresent();
   }
 
   /** Empty unless a verified deploy cannot keep the old tasks of this service serving. */
@@ -104,7 +111,8 @@ public final class RevisionText {
     boolean isVerified = StackRecord.step(failed, failed.getFailure().getService()).filter(DeployStep::getVerified).isPresent();
     return Optional.ofNullable(switch (failed.getFailure().getReason()) {
       case NOT_SERVING -> (port == 0 ? accept : fixPort)
-          + " If it needs longer to start, set the label " + DeployLabels.TIMEOUT + ".";
+          + (wroteNothing(failed) ? " If it opens that port later, deploy with --accept-changes."
+              : " If it needs longer to start, set the label " + DeployLabels.TIMEOUT + ".");
       case ERROR_BURST -> accept;
       case TASK_EXITED -> isVerified ? "Fix the cause and deploy again. If the exit is intended, " + optOut : null;
       default -> null;

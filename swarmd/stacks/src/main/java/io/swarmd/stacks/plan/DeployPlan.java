@@ -185,17 +185,23 @@ final class DeployPlan {
   CompletableFuture<DeployPlan> complete(Executor workers) {
     CompletableFuture<Void> baselines =
         revision.getVerified() ? methods.askNodes(parts.baselines(), superseded) : CompletableFuture.completedFuture(null);
-    List<CompletableFuture<Optional<DeployFailure>>> images = after.keySet().stream().map(this::missingImage).toList();
-    return CompletableFuture.allOf(Stream.concat(Stream.of(baselines), images.stream()).toArray(CompletableFuture[]::new))
+    List<CompletableFuture<Optional<DeployFailure>>> failures =
+        Stream.concat(after.keySet().stream().map(this::missingImage), brokenRoutes()).toList();
+    return CompletableFuture.allOf(Stream.concat(Stream.of(baselines), failures.stream()).toArray(CompletableFuture[]::new))
         .thenApplyAsync(_ -> {
           methods.choose(Expectation.Tolerance.of(revision));
           revision.addAllUnlistedEntries(methods.unlistedEntries());
-          images.stream().flatMap(image -> image.join().stream()).findFirst().ifPresent(revision::setFailure);
+          failures.stream().flatMap(failure -> failure.join().stream()).findFirst().ifPresent(revision::setFailure);
           if (!target.isRollback() && !before.services().isEmpty()) {
             Stages.assign(Maps.transformValues(after, Service::getSpec), before.currentSpecs(), steps);
           }
           return this;
         }, workers);
+  }
+
+  private Stream<CompletableFuture<Optional<DeployFailure>>> brokenRoutes() {
+    boolean isStrict = revision.getVerified() && Expectation.Tolerance.of(revision) == Expectation.Tolerance.NONE;
+    return isStrict ? after.keySet().stream().map(name -> methods.brokenRoute(name, parts.baselines())) : Stream.empty();
   }
 
   /** Where nothing runs yet, tasks wait for their image instead. */

@@ -3,6 +3,7 @@ package io.swarmd.stacks.plan;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateConfig.UpdateOrder;
+import io.swarmd.api.v1.DeployFailure;
 import io.swarmd.api.v1.DeployStep;
 import io.swarmd.api.v1.DeployStep.Action;
 import io.swarmd.api.v1.DeployStep.Baseline;
@@ -18,6 +19,7 @@ import io.swarmd.stacks.revision.ServiceTasks;
 import io.swarmd.stacks.revision.Specs;
 import io.swarmd.stacks.revision.StackView;
 import io.swarmd.stacks.verify.Baselines;
+import io.swarmd.stacks.verify.DeclaredPorts;
 import io.swarmd.stacks.verify.Expectation;
 import io.swarmd.store.rules.ServiceTraits;
 import java.util.ArrayList;
@@ -72,6 +74,17 @@ final class UpdateMethods {
     }
     return CompletableFuture.allOf(
         Stream.concat(baselines.values().stream(), unlisted.values().stream()).toArray(CompletableFuture[]::new));
+  }
+
+  /** A service that keeps its tasks gets its new routes at once, so their ports are checked before anything is written. */
+  CompletableFuture<Optional<DeployFailure>> brokenRoute(String name, Baselines nodes) {
+    ServiceTraits next = traits(name);
+    Optional<ServiceTasks> kept = before.service(name).filter(old -> !SpecChange.replacesTasks(old, next.service()))
+        .map(old -> new ServiceTasks(old, before.store())).filter(old -> DeclaredPorts.changesRoute(old.traits(), next));
+    if (kept.isEmpty() || !isServer(next.spec()) || reasonNotVerified(name).isPresent()) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    return nodes.listeningPorts(kept.get()).thenApply(ports -> DeclaredPorts.brokenRoute(kept.get().traits(), next, ports));
   }
 
   /** A file may have only a part of the stack, while clients reach that part through the rest. */

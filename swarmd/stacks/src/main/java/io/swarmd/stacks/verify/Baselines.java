@@ -74,6 +74,14 @@ public record Baselines(TaskProbes probes, RequestCounts counts, EventLoop loop)
     });
   }
 
+  /** The ports on which a task of the current spec listens. Empty if none runs, or its node cannot tell. Never fails. */
+  public CompletableFuture<Set<Integer>> listeningPorts(ServiceTasks tasks) {
+    return tasks.working().stream().min(TaskTime.FIRST_MADE_FIRST)
+        .map(task -> ask(task, List.of(), tasks.traits(), Optional.empty()))
+        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()))
+        .thenApply(found -> found.map(Served::ports).orElse(Set.of()));
+  }
+
   /** For a control loop: starts the call if it is due, and is empty until it has succeeded. */
   Optional<Baseline> poll(AsyncCall<Optional<Baseline>> call, Task task, ServiceTraits version, Instant now) {
     if (call.result().orElse(null) instanceof CallResult.Succeeded(Optional<Baseline> found)) {

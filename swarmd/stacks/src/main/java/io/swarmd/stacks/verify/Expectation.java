@@ -99,8 +99,7 @@ public record Expectation(Set<Integer> ports, List<Response> responses, boolean 
     boolean isFixed = !fixedPorts.isEmpty() && served.ports().containsAll(fixedPorts);
     Optional<Integer> missing = ports.stream().filter(port -> !isFixed && !served.ports().contains(port)).findFirst();
     if (missing.isPresent()) {
-      String others = served.ports().isEmpty() ? "" : ", only on " + list(served.ports());
-      return new Finding(Kind.NOT_LISTENING, "does not listen on port " + missing.get() + others, 0, "", missing.get());
+      return new Finding(Kind.NOT_LISTENING, notListening(missing.get(), served.ports()), 0, "", missing.get());
     }
     if (needsAnyPort && served.ports().isEmpty()) {
       return new Finding(Kind.NOT_LISTENING, "listens on no port");
@@ -120,6 +119,10 @@ public record Expectation(Set<Integer> ports, List<Response> responses, boolean 
     }
     return new Finding(HttpStatuses.isNotYet(status) ? Kind.UNAVAILABLE : Kind.WRONG,
         "responds " + where(expected) + " with status " + status, status, served.bodies().getOrDefault(key, ""), 0);
+  }
+
+  static String notListening(int port, Set<Integer> listening) {
+    return "does not listen on port " + port + (listening.isEmpty() ? "" : ", only on " + list(listening));
   }
 
   private static String where(Response request) {

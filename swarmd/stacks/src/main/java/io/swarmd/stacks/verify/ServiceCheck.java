@@ -40,6 +40,7 @@ final class ServiceCheck {
 
   private final CheckContext context;
   private final ResponseCheck responses;
+  private final PortCheck ports;
 
   /** Managers may delete a failed task as soon as it is replaced. */
   private final SequencedMap<String, Task> exited = new LinkedHashMap<>();
@@ -49,6 +50,11 @@ final class ServiceCheck {
   ServiceCheck(CheckContext context) {
     this.context = context;
     this.responses = new ResponseCheck(context);
+    this.ports = new PortCheck(context);
+  }
+
+  Optional<String> portWarning() {
+    return ports.warning();
   }
 
   ResponseCheck responses() {
@@ -78,8 +84,11 @@ final class ServiceCheck {
       return new Verdict.Waiting("");
     }
     boolean isUpdating = progress.replacing() && !step.getOverlaps();
-    if (progress.job() || (isSteady(tasks, pass.now()) && !isUpdating && responses.works())) {
+    if (progress.job()) {
       return new Verdict.Ready();
+    }
+    if (isSteady(tasks, pass.now()) && !isUpdating && responses.works()) {
+      return ports.run(step, tasks, pass.now()) ? new Verdict.Ready() : new Verdict.Waiting("");
     }
     return new Verdict.Waiting(responses.problem().map(problem -> "waiting, as " + Pass.newVersion(step) + problem).orElse(""));
   }

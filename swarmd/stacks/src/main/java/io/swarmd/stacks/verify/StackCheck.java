@@ -106,6 +106,7 @@ public final class StackCheck {
       if (check.responses().works()) {
         check.responses().remark().ifPresent(remark -> warnings.add("service " + name + " " + remark));
       }
+      check.portWarning().ifPresent(warning -> warnings.add("service " + name + " " + warning));
     });
     warnings.addAll(errors.warnings());
     return warnings;
