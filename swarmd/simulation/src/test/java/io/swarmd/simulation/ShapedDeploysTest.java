@@ -241,6 +241,8 @@ class ShapedDeploysTest {
 
     assertThat(RevisionText.detail(revision))
         .isEqualTo("service shop_app does not listen on port 9999, only on 8080; kept revision 1");
+    assertThat(RevisionText.detail(revision.toBuilder().clearSteps().build())).as("old revisions lose their steps")
+        .endsWith("kept revision 1");
     assertThat(RevisionText.wayOut(revision).orElseThrow()).contains("--accept-changes").doesNotContain("longer to start");
     assertThat(revision.getStepsList()).noneMatch(DeployStep::hasStartedAt);
     assertThat(shop.deploy(routed("c.test:8080 plain")).getGood()).isTrue();

@@ -53,13 +53,11 @@ public final class RevisionText {
     return (wroteNothing(failed) ? "kept revision " : "restored revision ") + failed.getBase();
   }
 
-  /** Images, and the routes of services that keep their tasks, are checked before any service is written. */
+  /** Images, and the routes of services that keep their tasks, are checked first. Later checks of ports name their task. */
   private static boolean wroteNothing(StackRevision failed) {
-    if (failed.getFailure().getReason() == DeployFailure.Reason.IMAGE_MISSING) {
-      return true;
-    }
-    return failed.getFailure().getDeclaredPort() != 0 && StackRecord.step(failed, failed.getFailure().getService())
-        .filter(step -> step.getProgress() == DeployStep.Progress.PENDING).isPresent();
+    DeployFailure failure = failed.getFailure();
+    boolean isBrokenRoute = failure.getDeclaredPort() != 0 && failure.getTaskId().isEmpty();
+    return isBrokenRoute || failure.getReason() == DeployFailure.Reason.IMAGE_MISSING;
   }
 
   /** Empty unless a verified deploy cannot keep the old tasks of this service serving. */
