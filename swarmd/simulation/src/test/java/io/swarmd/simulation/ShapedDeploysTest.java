@@ -240,7 +240,7 @@ class ShapedDeploysTest {
     StackRevision revision = shop.outcome();
 
     assertThat(RevisionText.detail(revision))
-        .isEqualTo("service shop_app does not listen on port 9999, only on 8080; kept revision 1");
+        .isEqualTo("service shop_app cannot serve its new route: it does not listen on port 9999, only on 8080; kept revision 1");
     assertThat(RevisionText.detail(revision.toBuilder().clearSteps().build())).as("old revisions lose their steps")
         .endsWith("kept revision 1");
     assertThat(RevisionText.wayOut(revision).orElseThrow()).contains("--accept-changes").doesNotContain("longer to start");

@@ -29,7 +29,8 @@ public final class DeclaredPorts {
     String name = Specs.name(next.spec());
     return firstMissing(ports(Sets.difference(targets(next), targets(old))), listening)
         .map(port -> DeployFailure.newBuilder().setReason(DeployFailure.Reason.NOT_SERVING).setService(name).setDeclaredPort(port)
-            .setMessage("service " + name + " " + Expectation.notListening(port, listening)).build());
+            .setMessage("service " + name + " cannot serve its new route: it " + Expectation.notListening(port, listening))
+            .build());
   }
 
   /** A task without any port is most likely starting. Unused published ports are common, such as 443 next to 80. */
