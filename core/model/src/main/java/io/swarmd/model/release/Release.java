@@ -28,7 +28,8 @@ public record Release(int number) implements Comparable<Release> {
       "f56c90f0",
       "bcf103ee",
       "8ae498d2b",
-      "066152e05");
+      "066152e05",
+      "42a4a82f1");
 
   public static final Release FIRST = new Release(1);
   public static final Release SECOND = new Release(2);
@@ -37,6 +38,7 @@ public record Release(int number) implements Comparable<Release> {
   public static final Release FIFTH = new Release(5);
   public static final Release SIXTH = new Release(6);
   public static final Release SEVENTH = new Release(7);
+  public static final Release EIGHTH = new Release(8);
   /** This program. */
   public static final Release CURRENT = new Release(COMMITS.size() + 1);
 
