@@ -33,9 +33,10 @@ import java.util.stream.Stream;
  * @param idleTimeout how long restic may transfer no data, or find the repository locked, before it is aborted
  * @param directories reaches the target if it is a directory on a node
  * @param cache a directory for the repository's metadata; without it, a backup sends a request for each directory
+ * @param owner marks the locks of these runs
  */
 public record Restic(BackupTarget target, Duration idleTimeout, Directories directories, Optional<Path> cache,
-    Cancellation cancellation) {
+    Cancellation cancellation, LockOwner owner) {
 
   public static final String MISSING = "restic is not installed";
   /** Configurable so that tests are fast. */
@@ -116,7 +117,12 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
   }
 
   public Restic(BackupTarget target, Duration idleTimeout, Directories directories) {
-    this(target, idleTimeout, directories, Optional.empty(), new Cancellation());
+    this(target, idleTimeout, directories, Optional.empty(), new Cancellation(), LockOwner.NONE);
+  }
+
+  /** For runs that lock the repository. */
+  public Restic ownedBy(LockOwner node) {
+    return new Restic(target, idleTimeout, directories, cache, cancellation, node);
   }
 
   public static boolean isInstalled() {
@@ -161,7 +167,7 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
    */
   public <T> T whenUnlocked(Work<T> work) throws IOException {
     return retryWhileLocked(() -> {
-      runOnce(List.of("list", "keys"));
+      runOnce("list", "keys");
       return work.run();
     });
   }
@@ -256,8 +262,11 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
     });
   }
 
-  private void runOnce(List<String> arguments) throws IOException {
-    new ResticProcess(this, builder(arguments)).run(Optional.empty(), OutputStream.nullOutputStream());
+  /** Returns the standard output, and fails if the repository is locked. */
+  String runOnce(String... arguments) throws IOException {
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    new ResticProcess(this, builder(List.of(arguments))).run(Optional.empty(), output);
+    return output.toString(StandardCharsets.UTF_8);
   }
 
   private <T> T retryWhileLocked(Work<T> work) throws IOException {
@@ -270,8 +279,7 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
           throw failure;
         }
       }
-      // Removes only stale locks, such as that of a restic which was killed with swarmd.
-      runOnce(List.of("unlock"));
+      owner.removeStaleLocks(this);
       if (!first) {
         pause();
       }
@@ -323,6 +331,7 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
     cancellation.check();
     ResticVersion.require();
     ProcessBuilder builder = new ProcessBuilder("restic", cache.map(path -> "--cache-dir=" + path).orElse("--no-cache"));
+    builder.command().addAll(0, owner.launcher());
     builder.command().addAll(arguments);
     Map<String, String> variables = builder.environment();
     variables.keySet().removeIf(INHERITED.asMatchPredicate().negate());

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ final class ResticProcess {
 
   private final Restic restic;
   private final ProcessBuilder builder;
+  private final Instant start = Instant.now();
   @SuppressWarnings("JdkObsolete") // one thread writes it while another reads
   private final StringBuffer errors = new StringBuffer();
   /** Whether restic waits for the writer of its input or the reader of its output, and not for the target. */
@@ -98,6 +100,7 @@ final class ResticProcess {
           new ProcessBuilder("sh", "-c", GUARD, completionMarker.toString()).redirectError(ProcessBuilder.Redirect.DISCARD),
           builder));
       Process process = both.getLast();
+      recordAlive(process);
       OutputStream pipe = both.getFirst().getOutputStream();
       pipe.write((process.pid() + "\n").getBytes(StandardCharsets.US_ASCII));
       pipe.flush();
@@ -113,6 +116,7 @@ final class ResticProcess {
       }
       listener.join();
       requireSuccess(process.waitFor());
+      restic.owner().records().ifPresent(runs -> runs.forget(process.pid(), start));
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("swarmd is stopping");
@@ -121,6 +125,10 @@ final class ResticProcess {
       both.reversed().forEach(Process::destroyForcibly);
       Files.deleteIfExists(completionMarker);
     }
+  }
+
+  private void recordAlive(Process process) {
+    restic.owner().records().ifPresent(runs -> runs.seen(process.pid(), start));
   }
 
   private void copy(Process process, OutputStream to) throws IOException {
@@ -252,6 +260,7 @@ final class ResticProcess {
     int idleForOthers = 0;
     try {
       while (!process.waitFor(restic.idleTimeout().dividedBy(CHECKS_PER_TIMEOUT))) {
+        recordAlive(process);
         long now = transferredBytes(process);
         if (now - moved >= PROGRESS_BYTES) {
           moved = now;

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -76,7 +77,9 @@ class ResticTest {
         await().atMost(Duration.ofMinutes(1)).until(() -> directory.resolve("locks").toFile().list().length > 0);
         return restic.save("dump", into -> into.write(new byte[1 << 20]));
       } finally {
-        other.destroyForcibly().onExit().join();
+        // Without a password it fails, and removes its lock.
+        other.getOutputStream().close();
+        other.onExit().join();
       }
     });
 
@@ -103,7 +106,8 @@ class ResticTest {
   @Tag("soak")
   void staleLockIsRemovedAndDamageIsNamed(@TempDir Path directory) throws IOException {
     Path repository = directory.resolve("repository");
-    Restic restic = new Restic(at(repository.toString()), Restic.Directories.NONE);
+    Restic restic = new Restic(at(repository.toString()), Restic.Directories.NONE)
+        .ownedBy(LockOwner.of("n1", Optional.of(directory)));
     restic.run("init");
     byte[] noise = new byte[1 << 20];
     new Random(1).nextBytes(noise);

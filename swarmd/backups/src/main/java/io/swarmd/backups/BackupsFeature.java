@@ -2,6 +2,7 @@ package io.swarmd.backups;
 
 import io.grpc.BindableService;
 import io.swarmd.api.v1.BackupGrpc.BackupBlockingStub;
+import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.backups.swarm.BackupKeeper;
 import io.swarmd.backups.swarm.BackupKeepers;
@@ -21,6 +22,7 @@ import io.swarmd.leader.LeaderLoop;
 import io.swarmd.leader.ManagerFeature;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.release.Release;
+import io.swarmd.restic.LockOwner;
 import io.swarmd.restic.Restic;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
@@ -39,18 +41,25 @@ import java.util.stream.Stream;
  *
  * @param directories reaches the targets that are directories on nodes
  * @param secrets generates the restore key
+ * @param owner of the locks that this manager takes in repositories
  */
 public record BackupsFeature(BackupNodes nodes, BackupKeepers keepers, Optional<TargetDirectoriesService> directories,
-    SecureRandom secrets) implements ManagerFeature {
+    SecureRandom secrets, LockOwner owner) implements ManagerFeature {
 
   /** For a swarm in memory, which cannot store backups. */
   public static BackupsFeature withoutStorage() {
-    return new BackupsFeature(BackupNodes.NONE, BackupKeepers.NONE, Optional.empty(), new SecureRandom());
+    return withoutRestic(BackupNodes.NONE, BackupKeepers.NONE, new SecureRandom());
   }
 
-  public static BackupsFeature over(NodeRpc rpc, Store store, Function<ManagerGroup.Member, BackupBlockingStub> managers) {
+  /** For a simulated swarm. */
+  public static BackupsFeature withoutRestic(BackupNodes nodes, BackupKeepers keepers, SecureRandom secrets) {
+    return new BackupsFeature(nodes, keepers, Optional.empty(), secrets, LockOwner.NONE);
+  }
+
+  public static BackupsFeature over(NodeRpc rpc, Store store, Function<ManagerGroup.Member, BackupBlockingStub> managers,
+      LockOwner owner) {
     return new BackupsFeature(new RpcBackupNodes(rpc), BackupKeepers.over(managers),
-        Optional.of(new TargetDirectoriesService(store, rpc)), new SecureRandom());
+        Optional.of(new TargetDirectoriesService(store, rpc)), new SecureRandom(), owner);
   }
 
   /** The backups of images, which need what the leader knows about their copies. */
@@ -59,7 +68,11 @@ public record BackupsFeature(BackupNodes nodes, BackupKeepers keepers, Optional<
   }
 
   public BackupKeeper keeperIn(Path stateDirectory) {
-    return new BackupKeeper(stateDirectory.resolve("backups"), target -> new Restic(target, directoryCalls()));
+    return new BackupKeeper(stateDirectory.resolve("backups"), this::restic);
+  }
+
+  private Restic restic(BackupTarget target) {
+    return new Restic(target, directoryCalls()).ownedBy(owner);
   }
 
   private Restic.Directories directoryCalls() {
@@ -74,8 +87,9 @@ public record BackupsFeature(BackupNodes nodes, BackupKeepers keepers, Optional<
 
   @Override
   public List<BindableService> services(ManagerContext manager) {
-    return Stream.<BindableService>concat(directories.stream(), Stream.of(new BackupTargetsService(manager, directoryCalls()),
-        new VolumeBackupsService(manager, SnapshotLister.withRestic(directoryCalls()), directoryCalls()),
+    return Stream.<BindableService>concat(directories.stream(), Stream.of(
+        new BackupTargetsService(manager, directoryCalls(), owner),
+        new VolumeBackupsService(manager, SnapshotLister.withRestic(directoryCalls()), this::restic),
         new StackBackupsService(manager, SnapshotLister.withRestic(directoryCalls())),
         new SwarmBackupsService(manager))).toList();
   }

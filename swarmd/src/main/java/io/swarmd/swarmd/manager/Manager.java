@@ -56,6 +56,7 @@ import io.swarmd.proto.AuditReporter;
 import io.swarmd.raftstore.RaftLog;
 import io.swarmd.raftstore.RaftSettings;
 import io.swarmd.raftstore.state.StalledStoreException;
+import io.swarmd.restic.LockOwner;
 import io.swarmd.store.Store;
 import io.swarmd.store.Table;
 import io.swarmd.store.group.ManagerGroup;
@@ -159,7 +160,8 @@ public final class Manager implements AutoCloseable {
       raft.group().onChange(() -> links.keepOnly(raft.group().members()));
       connections = undo.keep(
           new ConnectionParts(environment, loops, store, raft.group(), settings.controlSocket()));
-      BackupsFeature backups = BackupsFeature.over(connections.rpc, store, this::backupStub);
+      BackupsFeature backups = BackupsFeature.over(connections.rpc, store, this::backupStub,
+          LockOwner.of(self.nodeId(), Optional.of(settings.directory().path().resolve("worker"))));
       VolumeNodes volumeNodes = new NodeVolumeCalls(connections.rpc)::query;
       parts = undo.keep(new ManagerParts(environment, loops, metrics, store, raft.group(), raft.log()::readBarrier,
           settings.self(), backups, volumeNodes, new NodeTaskProbes(connections.rpc, store::view), connections.lookup,

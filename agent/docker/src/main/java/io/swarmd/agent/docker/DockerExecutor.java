@@ -254,7 +254,8 @@ public final class DockerExecutor implements TaskExecutor {
     features.keepVolumes(new KeptVolumes(context.moves()));
     LocalVolumeCalls local = new LocalVolumeCalls(engine, context.moves());
     features.handle(ToCase.LOCAL_VOLUMES, (request, answer) -> local.handle(request.getLocalVolumes()).writeTo(answer));
-    VolumeSteps steps = new VolumeSteps(engine, context.moves(), context.disks(), features.managers(), context.images());
+    VolumeSteps steps = new VolumeSteps(engine, context.moves(), context.disks(), features.managers(), context.images(),
+        nodeLabel.get(TaskLabels.NODE_ID));
     steps.removeLeftovers();
     features.handle(ToCase.VOLUME_STEP, (request, answer) -> steps.handle(request.getVolumeStep()).writeTo(answer));
     return this;

@@ -306,7 +306,7 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
     try (var engine = new io.swarmd.agent.docker.engine.Engine(ENGINES.get("b").address());
         VolumeMoves moves = new VolumeMoves(engine)) {
       moves.open(records("b"), Optional.empty());
-      VolumeSteps steps = new VolumeSteps(engine, moves, Optional.empty(), null, Optional.empty());
+      VolumeSteps steps = new VolumeSteps(engine, moves, Optional.empty(), null, Optional.empty(), "node");
       VolumeStepCall step = VolumeStepCall.newBuilder().setVolume(volume).setRun(run).build();
       return await().atMost(RealEngine.TIMEOUT).until(() -> steps.handle(step), VolumeStepAnswer::getDone);
     }

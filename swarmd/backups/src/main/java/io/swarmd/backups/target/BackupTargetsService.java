@@ -23,6 +23,7 @@ import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.proto.CallingUser;
+import io.swarmd.restic.LockOwner;
 import io.swarmd.restic.Restic;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
@@ -54,6 +55,7 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
   private final Store store;
   private final Executor workers;
   private final Restic.Directories directories;
+  private final LockOwner owner;
   private final StoredPolicy policy = new StoredPolicy();
 
   /** Work with restic on this manager. */
@@ -62,11 +64,12 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
     T run() throws IOException;
   }
 
-  public BackupTargetsService(ManagerContext manager, Restic.Directories directories) {
+  public BackupTargetsService(ManagerContext manager, Restic.Directories directories, LockOwner owner) {
     this.calls = manager.newCalls();
     this.store = manager.store();
     this.workers = manager.workers();
     this.directories = directories;
+    this.owner = owner;
   }
 
   /** Blocks, and converts a failure to a gRPC error. */
@@ -171,7 +174,7 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
 
   private boolean open(BackupTarget target) throws IOException {
     try {
-      return new Restic(target, RESTIC_TIMEOUT, directories).openOrCreate();
+      return new Restic(target, RESTIC_TIMEOUT, directories).ownedBy(owner).openOrCreate();
     } catch (Restic.Failure failure) {
       throw failure.reason() != Restic.Reason.WRONG_PASSWORD ? failure
           : new IOException("a repository with a different password already exists: provide its password as RESTIC_PASSWORD",

@@ -50,18 +50,18 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
   private final Store store;
   private final Executor workers;
   private final SnapshotLister lister;
-  private final Restic.Directories directories;
+  private final Function<BackupTarget, Restic> restic;
   private final StoredPolicy policy = new StoredPolicy();
   /** A dump lasts as long as its reader wants, so it shares no permits with lists and restores. */
   private final Semaphore dumpPermits = new Semaphore(4, true);
 
-  public VolumeBackupsService(ManagerContext manager, SnapshotLister lister, Restic.Directories directories) {
+  public VolumeBackupsService(ManagerContext manager, SnapshotLister lister, Function<BackupTarget, Restic> restic) {
     this.environment = manager.environment();
     this.calls = manager.newCalls();
     this.store = manager.store();
     this.workers = manager.workers();
     this.lister = lister;
-    this.directories = directories;
+    this.restic = restic;
   }
 
   private DataRights rights() {
@@ -200,7 +200,7 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
         BackupTarget target = target(request, rights().isAdmin(), store.view());
         String snapshot = RestoreRequests.snapshot(request, list(request, target), true).getId();
         BackupTargetsService.withRestic(dumpPermits, () -> {
-          new Restic(target, directories).read(reader, List.of("dump", "--quiet", snapshot, VolumeBackup.DUMP));
+          restic.apply(target).read(reader, List.of("dump", "--quiet", snapshot, VolumeBackup.DUMP));
           return true;
         });
         observer.onCompleted();

@@ -62,7 +62,7 @@ final class Leadership {
     this.observer = observer;
     Secrets secrets = new Secrets(environment.random());
     RoutesFeature routes = new RoutesFeature(hosts, usage.proxies());
-    BackupsFeature backups = new BackupsFeature(volumes, keepers, Optional.empty(), secrets);
+    BackupsFeature backups = BackupsFeature.withoutRestic(volumes, keepers, secrets);
     HomesFeature homes = new HomesFeature(volumeNodes);
     StatusBoard board = new StatusBoard(List.of(routes, backups, homes, stacks), imageCopies);
     this.statuses = board.source(environment, store, group);

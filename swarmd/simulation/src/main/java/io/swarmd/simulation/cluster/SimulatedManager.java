@@ -215,7 +215,7 @@ public final class SimulatedManager {
   public Optional<VolumeBackupsService> volumeBackups(SnapshotLister lister) {
     return running.map(now -> new VolumeBackupsService(
         new ManagerContext(now.process(), observer.storeOf("control-api", now.store()), members, Runnable::run), lister,
-        Restic.Directories.NONE));
+        target -> new Restic(target, Restic.Directories.NONE)));
   }
 
   void recordHistory(SwarmHistory.Storage storage) {

@@ -20,6 +20,7 @@ import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.visibility.VisibleFields;
 import io.swarmd.restic.Cancellation;
+import io.swarmd.restic.LockOwner;
 import io.swarmd.restic.Restic;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,17 +58,20 @@ public final class VolumeSteps {
   private final VolumeUploads uploads;
   private final VolumeRestores restores;
   private final RestoreTester tester;
+  private final LockOwner owner;
   private final Optional<ImageSnapshots> images;
   /** The oldest first. Finished ones stay, so that a late call gets their result. */
   private final Map<StepKey, StartedStep> steps = new LinkedHashMap<>();
 
   public VolumeSteps(Engine engine, VolumeMoves moves, Optional<MountedDisks> disks, ManagerRpc managers,
-      Optional<ImageExchange> images) {
+      Optional<ImageExchange> images, String nodeId) {
     this.moves = moves;
     this.managers = managers;
     this.uploads = new VolumeUploads(engine, moves, disks);
     this.restores = new VolumeRestores(engine, moves, disks);
     this.tester = new RestoreTester(engine, moves, uploads.copies());
+    this.owner = LockOwner.of(nodeId,
+        moves.isOpen() ? Optional.of(moves.records().directory().toAbsolutePath().getParent()) : Optional.empty());
     this.images = images.map(ImageSnapshots::new);
   }
 
@@ -135,7 +139,7 @@ public final class VolumeSteps {
     try {
       Restic restic = new Restic(call.getTarget(), Restic.DEFAULT_IDLE_TIMEOUT, (target, step) -> useDirectory(
           UseFolderRequest.newBuilder().setVolume(call.getVolume()).setTarget(target.getName()).setCall(step).build()),
-          cache(call.getTarget()), cancellation);
+          cache(call.getTarget()), cancellation, owner);
       if (call.hasImage()) {
         return images.orElseThrow(() -> new IOException("its node does not exchange images")).run(call, restic);
       }
