@@ -189,6 +189,22 @@ class ExternalAuthorityTest {
   }
 
   @Test
+  void drillRequestsNoCertificate() throws Exception {
+    createSwarm();
+    Path file = base.resolve("swarm.backup");
+    String key = swarm.backup("m1", file).getRestoreKey();
+    swarm.stop("m1");
+    int before = authority.requests().size();
+    certify("drill", ObjectId.next(new SecureRandom()), clusterId);
+    swarm.start("drill", "--restore", file.toString(), "--restore-key", key, "--restore-drill");
+    String token = await().atMost(WAIT_TIMEOUT).ignoreExceptions()
+        .until(() -> swarm.cluster("drill").getRootCa().getJoinTokens().getWorker(), found -> !found.isEmpty());
+
+    assertThatThrownBy(() -> swarm.join("w1", "drill", token)).hasMessageContaining("restore drill");
+    assertThat(authority.requests()).hasSize(before);
+  }
+
+  @Test
   void aBackupIsRestoredWithACertificateMadeForIt() throws Exception {
     createSwarm();
     Path file = base.resolve("swarm.backup");

@@ -21,6 +21,7 @@ import io.swarmd.store.Outcome;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.backup.Drill;
 import io.swarmd.store.control.CallPolicy;
 import io.swarmd.store.control.Reconciler;
 import java.time.Duration;
@@ -64,7 +65,7 @@ public final class VolumeLoop extends Reconciler<String> {
 
   @Override
   public Interest interest() {
-    return Interest.in(Table.VOLUME, Table.TASK, Table.NODE, Table.SECRET);
+    return Interest.in(Table.VOLUME, Table.TASK, Table.NODE, Table.SECRET).lookingUp(Table.EXTENSION);
   }
 
   @Override
@@ -233,6 +234,12 @@ public final class VolumeLoop extends Reconciler<String> {
   }
 
   private void begin(VolumeStep step, Volume volume, VolumeProgress progress, StoreView view, Instant now) {
+    if (Drill.isDrill(view)) {
+      // Also the steps that need no call: with those, a task would mount the original's storage.
+      fail(step, volume, progress,
+          Status.FAILED_PRECONDITION.withDescription(Drill.refusal("use cluster volumes")).asRuntimeException(), now);
+      return;
+    }
     String driver = driverOf(volume);
     Optional<Controller> capabilities = drivers.capabilities(driver);
     Optional<StepResult> done = capabilities.flatMap(known -> StepCall.withoutCall(step, volume, known));

@@ -23,6 +23,7 @@ import io.swarmd.api.VolumeSecret;
 import io.swarmd.api.csi.CreateVolumeRequest;
 import io.swarmd.model.volume.VolumeStates;
 import io.swarmd.store.Table;
+import io.swarmd.store.backup.Drill;
 import io.swarmd.store.fixture.LoopOnState;
 import java.time.Duration;
 import java.util.List;
@@ -339,6 +340,21 @@ class VolumeLoopTest {
     cluster.delete(Table.NODE, "n1").settle();
     assertThat(drivers.takeCalls()).containsExactly("capabilities", "detach storage-of-data from csi-n1");
     assertThat(stored("data").getPublishStatusList()).isEmpty();
+  }
+
+  @Test
+  void drillCallsNoControllerUnderAnyLeader() {
+    cluster.put(Table.EXTENSION, Drill.RECORD);
+    cluster.put(Table.TASK, task("t", "n1", "data", TaskState.RUNNING), task("u", "n2", "shared", TaskState.ASSIGNED));
+    cluster.put(Table.VOLUME, created("data", on("n1", State.PUBLISHED)), created("shared", on("n2", State.PENDING_PUBLISH)),
+        volume("new"), created("old").toBuilder().setPendingDelete(true).build()).settle();
+    cluster.delete(Table.NODE, "n1").settle();
+    cluster = new LoopOnState(new VolumeLoop(drivers), cluster.state()).start().settle();
+    cluster.pass(Duration.ofMinutes(10)).settle();
+
+    assertThat(drivers.takeCalls()).isEmpty();
+    assertThat(stateOn("n2", "shared")).isEqualTo(State.PENDING_PUBLISH);
+    assertThat(stored("data").getPublishStatus(0).getMessage()).contains("this swarm is a restore drill");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.swarmd.swarmctl.provision;
 
 import io.swarmd.api.v1.LostNodesRequest;
+import io.swarmd.model.feature.Need;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.swarmctl.backup.RecoveryKeys;
@@ -21,7 +22,7 @@ import java.util.Optional;
 public final class ClusterRestore {
 
   private static final Flag DRILL =
-      Flag.toggle("--drill", "the swarm may still run: never write to its backup targets, and leave its context alone");
+      Flag.toggle("--drill", "the swarm may still run: leave its backups, disks, certificates, alerts and context alone");
   private static final String DRILL_CONTEXT = "drill";
 
   private final Invocation in;
@@ -61,7 +62,7 @@ public final class ClusterRestore {
       Invocation manager = in.at(Destination.HOST + first.target().url());
       Plan plan = provision.planFounding(facts,
           begun.isPresent() ? SwarmFacts.read(manager).withoutLostNodes(facts) : SwarmFacts.NONE, founding);
-      requireSeventhRelease(plan);
+      requireRelease(plan, founding == Founding.DRILL ? Need.DRILL.release() : Release.SEVENTH);
       String source = "Source: " + keys.repository() + ", the last backups" + at.map(time -> " up to " + time).orElse("")
           + (founding == Founding.DRILL ? "" : ". The old machines must stay off.");
       if (!provision.isApproved(plan, source, false, machines)) {
@@ -91,12 +92,12 @@ public final class ClusterRestore {
     return "is in a swarm, and has no unfinished restore: use a new machine. If it is the restored one, see 'swarmctl status'";
   }
 
-  /** An older daemon would ignore the backup, and create an empty swarm. */
-  private static void requireSeventhRelease(Plan plan) {
+  /** An older daemon would ignore the backup, and create an empty swarm. In a drill, it would detach the original's disks. */
+  private static void requireRelease(Plan plan, Release release) {
     Problems problems = new Problems();
     plan.machines().forEach(machine -> problems.attempt(machine.facts().name(), () ->
-        Planner.require(ServerPackage.VERSIONS.compare(machine.version(), Release.SEVENTH.toString()) >= 0,
-            "needs swarmd " + Release.SEVENTH + " or later: name its package with " + ProvisionCommands.PACKAGE.name())));
+        Planner.require(ServerPackage.VERSIONS.compare(machine.version(), release.toString()) >= 0,
+            "needs swarmd " + release + " or later: name its package with " + ProvisionCommands.PACKAGE.name())));
     problems.failIfAny(Problems.UNCHANGED);
   }
 
@@ -121,7 +122,7 @@ public final class ClusterRestore {
     try (InterruptNotice _ = new InterruptNotice(in, Problems.INTERRUPTED)) {
       withoutBackup = recovery.run();
       if (withoutBackup.isEmpty()) {
-        down = recovery.awaitServices();
+        down = recovery.awaitServices(founding == Founding.DRILL ? recovery.usersOfClusterVolumes() : List.of());
       }
     }
     finish.run();

@@ -1,11 +1,14 @@
 package io.swarmd.swarmctl.provision;
 
+import io.swarmd.api.ListServicesRequest;
 import io.swarmd.api.RemoveNodeRequest;
+import io.swarmd.api.Service;
 import io.swarmd.api.v1.LostNodesRequest;
 import io.swarmd.api.v1.ReplaceLostNodesResponse.Replacement;
 import io.swarmd.api.v1.RestoreLostDataResponse;
 import io.swarmd.api.v1.SetHomeRequest;
 import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.volume.RequestedVolume;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Retry;
@@ -47,11 +50,20 @@ record DataRecovery(Invocation manager, LostNodesRequest request) {
     return begun.getWithoutBackupList();
   }
 
+  /** The names of the services that cannot start in a drill. */
+  List<String> usersOfClusterVolumes() {
+    return manager.control().listServices(ListServicesRequest.getDefaultInstance()).getServicesList().stream()
+        .map(Service::getSpec).filter(spec -> !RequestedVolume.of(spec.getTask()).isEmpty())
+        .map(spec -> spec.getAnnotations().getName()).sorted().toList();
+  }
+
   /** Returns the services that do not run steadily in time. Those without data may have failed until theirs was back. */
-  Optional<String> awaitServices() {
+  Optional<String> awaitServices(List<String> leftOut) {
+    leftOut.forEach(name -> manager.out().println("service " + name + " does not start, as a drill uses no cluster volumes"));
     manager.err().println("waiting for the services");
     Map<String, Long> desired = new HashMap<>();
     RunningServices.read(manager).byName().forEach((name, count) -> desired.put(name, count.desired()));
+    leftOut.forEach(desired::remove);
     ServiceRecovery recovery = new ServiceRecovery(desired, manager.nanos());
     return Polling.untilNone(manager, START_TIMEOUT, POLL_INTERVAL, () -> {
       recovery.observe(RunningServices.read(manager), manager.nanos());

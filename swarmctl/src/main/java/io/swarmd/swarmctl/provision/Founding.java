@@ -6,7 +6,7 @@ import java.util.Locale;
 enum Founding {
   CREATE("create the swarm"),
   RESTORE("restore the swarm"),
-  DRILL("restore the swarm, with read-only backup targets");
+  DRILL("restore the swarm as a drill");
 
   private final String change;
 

@@ -25,6 +25,7 @@ import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
+import io.swarmd.store.backup.Drill;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
@@ -66,6 +67,9 @@ public final class ProblemsService extends ProblemsGrpc.ProblemsImplBase {
       }
       WebhookSettings settings = checked(request.getSettings());
       return tx -> {
+        if (Drill.isDrill(tx)) {
+          throw Refusal.failedPrecondition(Drill.refusal("send alerts"));
+        }
         Records.put(tx, Table.SECRET, InternalSecrets.with(Webhook.SETTINGS, settings, tx.get(Table.SECRET, Webhook.SETTINGS)));
         return SetWebhookResponse.getDefaultInstance();
       };

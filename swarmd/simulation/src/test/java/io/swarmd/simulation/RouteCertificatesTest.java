@@ -18,6 +18,7 @@ import io.swarmd.routes.certificate.HostAuthorities.Failure;
 import io.swarmd.routes.certificate.HostAuthorities.Reachability;
 import io.swarmd.simulation.cluster.SimulatedWorker;
 import io.swarmd.store.Table;
+import io.swarmd.store.backup.Drill;
 import io.swarmd.store.route.RouteTable;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,6 +53,16 @@ class RouteCertificatesTest extends RoutedCluster {
     cluster.acme().setReach(HOST, Reachability.PROXY);
     advance(Duration.ofMinutes(2));
     assertThat(status().getProblem()).isEmpty();
+  }
+
+  @Test
+  void drillOrdersNoCertificate() {
+    cluster.leader().orElseThrow().store().orElseThrow().update(tx -> tx.create(Table.EXTENSION, Drill.RECORD));
+    deploy();
+    advance(Duration.ofHours(1));
+    electAnother(Duration.ofHours(1));
+
+    assertThat(cluster.acme().orders()).isEmpty();
   }
 
   @Test

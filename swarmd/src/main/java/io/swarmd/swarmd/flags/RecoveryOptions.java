@@ -21,7 +21,8 @@ public final class RecoveryOptions {
   @Option(names = "--restore-key", paramLabel = "KEY", description = "Key that decrypts the backup: SWMKEY-1-...")
   String restoreKey = "";
 
-  @Option(names = "--restore-drill", description = "Make the backup targets of the restored cluster read-only")
+  @Option(names = "--restore-drill", description =
+      "Restore a copy that leaves the original's backups, disks, certificates and alerts alone")
   boolean isDrill;
 
   @Option(names = "--late-renewal", paramLabel = "DAYS", description =

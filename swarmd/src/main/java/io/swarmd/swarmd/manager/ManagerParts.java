@@ -49,6 +49,7 @@ import io.swarmd.dispatcher.usage.UsageTracker;
 import io.swarmd.history.HistoryFeature;
 import io.swarmd.history.SwarmHistory;
 import io.swarmd.identity.external.CfsslAuthorities;
+import io.swarmd.identity.external.ExternalAuthorities;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.identity.transport.NodeChannels;
@@ -128,7 +129,8 @@ final class ManagerParts implements AutoCloseable {
   private final ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor();
   private final CurrentDispatcher dispatcher;
   private final AtomicReference<Optional<LogBroker>> logBroker = new AtomicReference<>(Optional.empty());
-  private final CfsslAuthorities externalCas;
+  private final CfsslAuthorities cfssl;
+  private final ExternalAuthorities externalCas;
   private final WatchService watches;
   private final AccessCheck access;
   private final EnforcementService enforcement;
@@ -165,7 +167,8 @@ final class ManagerParts implements AutoCloseable {
     this.barrier = barrier;
     this.self = self;
     this.keeper = keeper;
-    this.externalCas = new CfsslAuthorities(self.identity());
+    this.cfssl = new CfsslAuthorities(self.identity());
+    this.externalCas = new GuardedAuthorities(cfssl, store::view);
     this.watches = new WatchService(longLived, store);
     this.sharedThread = new SharedLoop(longLived, "loops");
     this.access = new AccessCheck(sharedThread, store);
@@ -332,7 +335,7 @@ final class ManagerParts implements AutoCloseable {
   @Override
   public void close() {
     history.close();
-    externalCas.close();
+    cfssl.close();
     workers.shutdown();
   }
 }

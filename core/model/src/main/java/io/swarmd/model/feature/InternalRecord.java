@@ -64,6 +64,7 @@ public record InternalRecord(String key, Class<? extends Message> type, Optional
 
   public static final String RELEASE_ID = "swarmd.release";
   public static final String AUDIT_ID = "swarmd.audit";
+  public static final String DRILL_ID = "swarmd.drill";
 
   private static final List<InternalRecord> ALL = List.of(
       // Its release depends on its content: see Need.
@@ -107,6 +108,7 @@ public record InternalRecord(String key, Class<? extends Message> type, Optional
       secret(RenewedLogins.PREFIX, RenewedLogin.getDefaultInstance(),
           "the login of a user: use 'swarmctl access revoke'").needs(Need.RENEWED_LOGINS),
       immutable(RELEASE_ID, Visibility.ADMINS, "the record that keeps older managers out: it cannot be changed"),
+      immutable(DRILL_ID, Visibility.ADMINS, "the record that marks a restore drill: it cannot be changed"),
       immutable(AUDIT_ID, Visibility.NOBODY, "part of the audit log: see 'swarmctl audit'"),
       // Last, as its prefix matches all the others.
       secret(InternalSecrets.PREFIX, Empty.getDefaultInstance(), "reserved for the records of later releases"));

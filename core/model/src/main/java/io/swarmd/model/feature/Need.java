@@ -79,6 +79,9 @@ public record Need(Release release, String feature) {
   /** An older leader would write to it, and prune it. */
   public static final Need READ_ONLY_TARGET = new Need(Release.FIFTH, "a read-only backup target");
 
+  /** An older leader would detach the disks of the original swarm. */
+  public static final Need DRILL = new Need(Release.EIGHTH, "a restore drill");
+
   /** An older leader would delete the replaced files if an undo failed. */
   public static final Need UNDO_RESTORE = new Need(Release.FIFTH, "undoing a restore");
 

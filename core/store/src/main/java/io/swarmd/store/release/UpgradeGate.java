@@ -155,8 +155,13 @@ public final class UpgradeGate {
   /** Records that managers need this release from now on. */
   public static void record(Transaction transaction, Need need) {
     Records.delete(transaction, Table.EXTENSION, RECORD);
-    transaction.create(Table.EXTENSION, Extension.newBuilder().setId(RECORD).setDescription(need.feature())
-        .setAnnotations(Annotations.newBuilder().putLabels(NUMBER, Integer.toString(need.release().number()))).build());
+    transaction.create(Table.EXTENSION, recordOf(need));
+  }
+
+  /** The stored form of {@link #record}. */
+  public static Extension recordOf(Need need) {
+    return Extension.newBuilder().setId(RECORD).setDescription(need.feature())
+        .setAnnotations(Annotations.newBuilder().putLabels(NUMBER, Integer.toString(need.release().number()))).build();
   }
 
   /**

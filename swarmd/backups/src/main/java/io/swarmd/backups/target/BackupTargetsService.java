@@ -30,6 +30,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.access.StoredPolicy;
+import io.swarmd.store.backup.Drill;
 import io.swarmd.store.release.UpgradeGate;
 import java.io.IOException;
 import java.time.Duration;
@@ -159,6 +160,10 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
 
   private static void checkCanAdd(BackupTarget target, StoreView view) {
     String name = target.getName();
+    if (Drill.isDrill(view) && !target.getReadOnly()) {
+      // It has the original's id, and so would take that swarm's backups for its own, and prune them.
+      throw Refusal.failedPrecondition(Drill.refusal("write to backup targets") + ": add --read-only");
+    }
     UpgradeGate.rejection(view, target.getReadOnly() ? Need.READ_ONLY_TARGET : Need.BACKUPS).ifPresent(why -> {
       throw Refusal.failedPrecondition(why);
     });

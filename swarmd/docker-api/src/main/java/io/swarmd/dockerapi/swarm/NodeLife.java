@@ -69,7 +69,7 @@ public interface NodeLife {
    * The backup that a new cluster starts from.
    *
    * @param file on this machine
-   * @param isDrill the cluster must not write to its backup targets
+   * @param isDrill the original cluster may still run
    */
   record Restore(String file, String key, boolean isDrill) {}
 

@@ -26,6 +26,7 @@ import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.backup.Drill;
 import io.swarmd.store.control.AsyncCall;
 import io.swarmd.store.control.CallPolicy;
 import io.swarmd.store.control.CallResult;
@@ -128,7 +129,7 @@ public final class CertificateLoop extends Reconciler<String> {
 
   @Override
   public Interest interest() {
-    return Interest.in(Table.SERVICE, Table.SECRET, Table.NETWORK, Table.RESOURCE, Table.TASK);
+    return Interest.in(Table.SERVICE, Table.SECRET, Table.NETWORK, Table.RESOURCE, Table.TASK).lookingUp(Table.EXTENSION);
   }
 
   @Override
@@ -300,7 +301,8 @@ public final class CertificateLoop extends Reconciler<String> {
       if (OrderRules.isWaiting(stored, now)) {
         enqueueAt(name, WireTime.instant(stored.getNextTry()));
       }
-      if (!HostNames.isLocal(name) && !stored.getCovered() && !calls.containsKey(name)) {
+      // A drill would change the original's DNS records, and use up its account's limits.
+      if (!HostNames.isLocal(name) && !stored.getCovered() && !calls.containsKey(name) && !Drill.isDrill(view)) {
         nextCall();
       }
     }
