@@ -1,5 +1,6 @@
 package io.swarmd.agent.lease;
 
+import io.swarmd.agent.system.WatchdogCgroup;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -25,13 +26,10 @@ public final class ShellWatchdog implements Watchdog {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
   /**
-   * Leaves the daemon's cgroup, because "systemctl kill" signals all of it. Sleeps briefly, because sleep does not count the time
-   * in which the machine is suspended. Tries everything that it needs before it reports that it is ready.
+   * Sleeps briefly, because sleep does not count the time in which the machine is suspended. Tries everything that it needs before
+   * it reports that it is ready.
    */
-  private static final String SCRIPT = """
-      for root in /sys/fs/cgroup /sys/fs/cgroup/unified /sys/fs/cgroup/systemd; do
-        [ -e $root/cgroup.procs ] && mkdir -p $root/swarmd-watchdog && echo $$ > $root/swarmd-watchdog/cgroup.procs
-      done 2> /dev/null
+  private static final String SCRIPT = WatchdogCgroup.ENTER + """
       sleep 0 && grep -qE . /proc/$$/cgroup && read -r now _ < /proc/uptime && read -r owner _ < "$1" || exit
       echo ready
       exec > /dev/null 2>&1

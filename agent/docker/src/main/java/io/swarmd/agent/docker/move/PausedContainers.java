@@ -3,13 +3,16 @@ package io.swarmd.agent.docker.move;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.identity.file.DurableFile;
+import java.io.Closeable;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
@@ -18,19 +21,67 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pauses containers for a backup. A file lists them meanwhile, so that the next process unpauses them if this one is killed.
- * Calls block.
+ * Pauses containers for a backup. A {@link PauseGuard} unpauses them if this process dies or hangs. A file lists them meanwhile, so
+ * that the next process does it if both are killed. Calls block.
  */
 record PausedContainers(Engine engine, Path list) {
 
   private static final Logger log = LoggerFactory.getLogger(PausedContainers.class);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
+  /** Lasts until it is closed, or until its limit. */
+  final class Pause implements Closeable {
+
+    private final Optional<PauseGuardProcess> guard;
+    private final Duration limit;
+    /** Before the guard begins to count. */
+    private final long began = System.nanoTime();
+
+    private Pause(Optional<PauseGuardProcess> guard, Duration limit) {
+      this.guard = guard;
+      this.limit = limit;
+    }
+
+    Duration elapsed() {
+      return Duration.ofNanos(System.nanoTime() - began);
+    }
+
+    /** While this is positive, the guard has not unpaused anything. The Engine's list may show that only later. */
+    Duration remaining() {
+      return limit.minus(elapsed());
+    }
+
+    @Override
+    public void close() throws IOException {
+      try {
+        unpause();
+        guard.ifPresent(PauseGuardProcess::dismiss);
+      } finally {
+        guard.ifPresent(PauseGuardProcess::handOver);
+      }
+    }
+  }
+
   /** A container that has just stopped cannot be paused, so the caller checks which ones are. */
-  void pause(Collection<String> ids) throws IOException {
+  Pause pause(List<String> ids, Duration limit) throws IOException {
+    if (ids.isEmpty()) {
+      return new Pause(Optional.empty(), limit);
+    }
     Files.createDirectories(list.getParent());
-    DurableFile.write(list, String.join("\n", ids).getBytes(StandardCharsets.US_ASCII), DurableFile.PRIVATE);
+    PauseGuardProcess guard = PauseGuardProcess.start(
+        new PauseGuard(Path.of(URI.create(engine.address()).getPath()), list.toAbsolutePath(), limit, ids));
+    Pause pause;
+    try {
+      DurableFile.write(list, String.join("\n", ids).getBytes(StandardCharsets.US_ASCII), DurableFile.PRIVATE);
+      pause = new Pause(Optional.of(guard), limit);
+      guard.startLimit();
+    } catch (IOException failure) {
+      guard.dismiss();
+      Files.deleteIfExists(list);
+      throw failure;
+    }
     inParallel(ids, id -> engine.ask(client -> client.pauseContainerCmd(id).exec()));
+    return pause;
   }
 
   /** Returns when none is paused any more, however long the Engine is away. */

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Brings the copies of several volumes to one moment, by a last pass while all their writers are paused. Blocks.
  *
  * @param limit the longest pause
- * @param limitExceeded the error if the pass takes longer
+ * @param limitExceeded the error if the pause would take longer
  */
 record WriterPause(Engine engine, PausedContainers containers, Map<DataFiles, FileCapture> captures, Duration limit,
     String limitExceeded) {
@@ -79,28 +79,35 @@ record WriterPause(Engine engine, PausedContainers containers, Map<DataFiles, Fi
   /** Empty if a writer was not paused all the time. */
   private Optional<Instant> copyWhilePaused() throws IOException {
     List<String> running = writers().stream().filter(use -> !use.isPaused()).map(Use::containerId).distinct().toList();
-    long began = System.nanoTime();
     Duration copying = Duration.ZERO;
-    try {
-      containers.pause(running);
+    PausedContainers.Pause pause = containers.pause(running, limit);
+    try (pause) {
       List<Use> paused = writers();
+      requireWithinLimit(pause);
       if (!paused.stream().allMatch(Use::isPaused)) {
         return Optional.empty();
       }
       Instant moment = Instant.now();
-      lastPassWithinLimit();
+      lastPassWithin(pause.remaining());
       copying = Duration.between(moment, Instant.now());
       List<Use> after = writers();
-      return Optional.of(moment).filter(_ -> after.stream().allMatch(Use::isPaused) && after.size() == paused.size());
+      requireWithinLimit(pause);
+      return after.stream().allMatch(Use::isPaused) && after.size() == paused.size() ? Optional.of(moment) : Optional.empty();
     } finally {
-      containers.unpause();
       log.info("a backup paused {} containers for {} ms; its last pass took {} ms", running.size(),
-          (System.nanoTime() - began) / 1_000_000, copying.toMillis());
+          pause.elapsed().toMillis(), copying.toMillis());
+    }
+  }
+
+  /** After the limit the writers may run again, so the copy is not of one moment. */
+  private void requireWithinLimit(PausedContainers.Pause pause) throws IOException {
+    if (!pause.remaining().isPositive()) {
+      throw new IOException(limitExceeded);
     }
   }
 
   /** The pass has its own thread, so that a disk that hangs does not keep the writers paused. */
-  private void lastPassWithinLimit() throws IOException {
+  private void lastPassWithin(Duration remaining) throws IOException {
     Cancellation timeout = new Cancellation();
     CompletableFuture<Void> pass = new CompletableFuture<>();
     Thread.ofPlatform().daemon().name("backup-last-pass").start(() -> {
@@ -114,7 +121,7 @@ record WriterPause(Engine engine, PausedContainers containers, Map<DataFiles, Fi
       }
     });
     try {
-      pass.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).join();
+      pass.orTimeout(remaining.toMillis(), TimeUnit.MILLISECONDS).join();
     } catch (CompletionException failure) {
       timeout.cancel(limitExceeded);
       throw switch (failure.getCause()) {
