@@ -104,10 +104,10 @@ public final class StoredKeyRing implements RingStorage {
     return kept(after);
   }
 
-  /** Deletes the ring after the node stopped being a manager. */
+  /** Deletes the ring and the restore key after the node stopped being a manager. */
   public void erase() {
     files.updateKey(file -> file.secrets().isEmpty() ? file : file
         .withoutSecret(KeyFile.DATA_KEYS).withoutSecret(KeyFile.DATA_KEY).withoutSecret(KeyFile.PENDING_DATA_KEY)
-        .withNeedsRotation(false));
+        .withoutSecret(KeyFile.RESTORE_KEY).withNeedsRotation(false));
   }
 }

@@ -64,9 +64,9 @@ final class SwarmBackupCommands {
       in.warn(SwarmBackupRecord.problems(state, in.now()));
       if (state.getPlacesCount() == 0) {
         in.err().println("No backup yet: the first is created 10 minutes after a leader is elected, or by " + NOW.name() + ".");
-      } else if (!state.hasKeysShownAt()) {
-        in.warn(List.of(
-            "the keys for these backups have not been saved yet: store the output of \"swarmctl cluster backup-keys\""));
+      } else if (!state.hasKeysShownAt() && state.getPlacesList().stream().anyMatch(place -> place.getNodeId().isEmpty())) {
+        in.warn(List.of("the keys for the backups in targets have not been saved yet: store the output of "
+            + "\"swarmctl cluster backup-keys\""));
       }
       return state.getPlacesList().stream()
           .flatMap(place -> place.getBackupsList().stream().map(backup -> new Row(place, backup))).toList();

@@ -1,15 +1,21 @@
 package io.swarmd.swarmctl.provision;
 
+import io.grpc.StatusRuntimeException;
+import io.swarmd.api.v1.GetBackupKeysRequest;
+import io.swarmd.swarmctl.backup.RestoreKeyCopy;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.Retry;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.connection.Destination;
+import io.swarmd.swarmctl.connection.DockerContext;
 import io.swarmd.swarmctl.connection.KnownSwarm;
 import io.swarmd.swarmctl.connection.SshTarget;
 import io.swarmd.swarmctl.status.LossReport;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,8 +117,20 @@ public final class ProvisionCommands {
         context.saveAndUse(plan, first.target(), choice);
         context.remember(created, members);
         machines.shell(first).call("finish");
+        saveRestoreKey(manager, created.id());
         in.out().println("The swarm is ready. The current context is now " + context.name() + ".");
       }
+    }
+  }
+
+  private void saveRestoreKey(Invocation manager, String swarmId) {
+    try {
+      Path file = RestoreKeyCopy.save(DockerContext.home(name -> in.variable(name).orElse(null)), swarmId, () -> Retry.call(
+          manager, () -> manager.swarmBackups().getBackupKeys(GetBackupKeysRequest.getDefaultInstance())).getRestoreKey());
+      in.out().println("The key of the swarm's backups is saved in " + file + ".");
+    } catch (IOException | StatusRuntimeException unsaved) {
+      throw new CommandException("the swarm is ready, but the key of its backups cannot be saved: " + unsaved.getMessage()
+          + "\n" + Problems.REPEAT);
     }
   }
 

@@ -29,8 +29,12 @@ public final class RecoveryOptions {
       "Days after expiry during which this manager still renews a node's certificate; 0 to disable (default ${DEFAULT-VALUE})")
   public int lateRenewal = (int) NodeCertificateService.LATE_RENEWAL.toDays();
 
-  /** A backup file and the key that decrypts it. */
-  public record Backup(Path file, UnlockKey key, boolean isDrill) {}
+  /** @param key decrypts it; empty for the one that its manager has saved */
+  public record Backup(Path file, Optional<UnlockKey> key, boolean isDrill) {}
+
+  public Optional<Path> backupFile() {
+    return Optional.ofNullable(backup);
+  }
 
   /** Whether the flags make the node start from other data than it had when it stopped. */
   boolean isAsked() {
@@ -61,7 +65,8 @@ public final class RecoveryOptions {
   public Optional<Backup> backup() {
     try {
       return backup == null ? Optional.empty()
-          : Optional.of(new Backup(backup, UnlockKey.parse(restoreKey), isDrill));
+          : Optional.of(new Backup(backup, restoreKey.isEmpty() ? Optional.empty() : Optional.of(UnlockKey.parse(restoreKey)),
+              isDrill));
     } catch (IdentityException malformed) {
       throw new InvalidOption("--restore-key: " + malformed.getMessage()
           + ": give the key that was given or printed when the backup was taken, SWMKEY-1-...");

@@ -74,6 +74,7 @@ import io.swarmd.swarmd.flags.ListenAddress;
 import io.swarmd.swarmd.gossip.EngineGossip;
 import io.swarmd.swarmd.gossip.GossipMembers;
 import io.swarmd.swarmd.keys.LockWatch;
+import io.swarmd.swarmd.keys.RestoreKeyWatch;
 import io.swarmd.swarmd.metrics.SwarmCollector.ManagerState;
 import io.swarmd.swarmd.metrics.SwarmTally;
 import io.swarmd.swarmd.remote.DeployPreparationService;
@@ -172,10 +173,12 @@ public final class Manager implements AutoCloseable {
       audited = new AuditedCalls(store, AuditReporter.to(connections.leader));
       engines = undo.keep(new EngineGossip(environment, store, parts.networks(),
           GossipMembers.ofManager(environment, settings.remote(), settings.advertised())).start());
-      new LockWatch(loops.newLoop("key-lock"), store, settings.directory().certificates(), () -> {
+      EventLoop keyFileLoop = loops.newLoop("key-lock");
+      new LockWatch(keyFileLoop, store, settings.directory().certificates(), () -> {
         raft.keysLocked();
         settings.onLocked().run();
       }).start();
+      new RestoreKeyWatch(keyFileLoop, store, settings.directory().certificates()).start();
       // Nothing is counted unless there is an address that serves the metrics.
       tally = metrics == Metrics.NONE ? new SwarmTally() : SwarmTally.watch(store, loops.newLoop("figures"));
       leadership = undo.keep(new Leadership(environment, store,

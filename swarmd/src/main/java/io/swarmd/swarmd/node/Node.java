@@ -135,7 +135,7 @@ public final class Node implements AutoCloseable {
     if (choice == ExecutorChoice.BESIDE) {
       log.info("this node takes no tasks: the Docker Engine of this machine is in the same swarm, and runs them");
     }
-    if (!options.takeOver.isRequested()) { // imported data is already locked with the cluster's own key
+    if (!recovery.importsCluster()) { // imported data is already locked with the cluster's own key
       options.unlockKey().ifPresent(directory.certificates()::unlockWith);
     }
     if (options.createsCluster()) {

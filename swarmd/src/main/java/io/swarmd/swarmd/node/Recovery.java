@@ -12,6 +12,7 @@ import io.swarmd.swarmd.flags.InvalidOption;
 import io.swarmd.swarmd.flags.KnownAddress;
 import io.swarmd.swarmd.flags.ListenAddress;
 import io.swarmd.swarmd.flags.Options;
+import io.swarmd.swarmd.keys.SavedRestoreKey;
 import io.swarmd.swarmd.manager.BackupOrigin;
 import io.swarmd.swarmd.manager.ImportedCluster;
 import io.swarmd.swarmd.manager.ManagerData;
@@ -44,7 +45,8 @@ final class Recovery {
 
   private static Optional<ImportedCluster> origin(Options options) {
     return options.takeOver.isRequested() ? Optional.of(TakeOver.of(options))
-        : options.recovery.backup().map(backup -> new BackupOrigin(backup.file(), backup.key(), backup.isDrill()));
+        : options.recovery.backup().map(backup -> new BackupOrigin(backup.file(),
+            backup.key().orElseGet(() -> SavedRestoreKey.of(backup.file(), options.unlockKey())), backup.isDrill()));
   }
 
   /** Whether the directory is filled from a backup or a Docker Engine, which have their own checks of it. */

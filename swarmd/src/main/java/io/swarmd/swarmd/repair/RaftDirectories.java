@@ -77,6 +77,6 @@ public record RaftDirectories(Path root) {
     List<Path> backups = FileTrees.children(root.resolve("backups")).stream()
         .filter(file -> file.toString().endsWith(".backup")).toList();
     return backups.isEmpty() ? "restore a backup or a copy of the state directory (" + root.resolve("backups") + " has none)"
-        : "restore its newest backup, " + backups.getLast();
+        : "restore its newest backup, " + backups.getLast() + ", after renaming " + root + ", which has the key";
   }
 }

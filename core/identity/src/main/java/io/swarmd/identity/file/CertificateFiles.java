@@ -173,9 +173,8 @@ public final class CertificateFiles {
 
   /** The end of a message about a missing or damaged file. */
   String remedy() {
-    return "; restore it from a copy. Or stop swarmd and erase this node with 'swarmd leave --force -d "
-        + stateDirectory() + "', which keeps backups/; then join again, or use --restore if it was the "
-        + "only manager";
+    return "; restore it from a copy. Or stop swarmd, erase this node with 'swarmd leave --force -d "
+        + stateDirectory() + "' and join again. If it was the only manager, rename that directory instead, and use --restore";
   }
 
   /** The raw content of the node's certificate file; empty without a file. */

@@ -9,6 +9,7 @@ import io.swarmd.identity.lock.LockedPrivateKey;
 import io.swarmd.identity.lock.LockedRecord;
 import io.swarmd.identity.lock.UnlockKey;
 import java.security.PrivateKey;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,8 @@ public record KeyFile(
   public static final String DATA_KEYS = "swarmd-data-keys";
   /** Marks that the data key was stored unencrypted and must be replaced. */
   public static final String NEEDS_ROTATION = "raft-dek-needs-rotation";
+  /** The key of the swarm's automatic backups; a header that SwarmKit does not have. */
+  public static final String RESTORE_KEY = "swarmd-restore-key";
   private static final Set<String> SECRET = Set.of(DATA_KEY, PENDING_DATA_KEY, DATA_KEYS);
 
   public KeyFile {
@@ -66,11 +69,32 @@ public record KeyFile(
     block.headers().forEach((name, value) -> {
       if (SECRET.contains(name)) {
         secrets.put(name, LockedRecord.read(value, used));
+      } else if (name.equals(RESTORE_KEY)) {
+        readIfOpens(value, used).ifPresent(secret -> secrets.put(name, secret));
       } else if (!PrivateKeys.describesEncryption(name)) {
         headers.put(name, value);
       }
     });
     return new KeyFile(key, headers, secrets, used);
+  }
+
+  /** A release before 0.8 copies this header unchanged when the lock changes. That must not lock the manager out. */
+  private static Optional<byte[]> readIfOpens(String header, Optional<UnlockKey> lock) {
+    try {
+      return Optional.of(LockedRecord.read(header, lock));
+    } catch (IdentityException stale) {
+      return Optional.empty();
+    }
+  }
+
+  public Optional<UnlockKey> restoreKey() {
+    return Optional.ofNullable(secrets.get(RESTORE_KEY)).map(UnlockKey::of);
+  }
+
+  /** Returns this same instance if it has that key, or if it is a worker's file, which is never locked. */
+  public KeyFile withRestoreKey(UnlockKey restoreKey) {
+    boolean isSaved = Arrays.equals(secrets.get(RESTORE_KEY), restoreKey.bytes());
+    return isSaved || !secrets.containsKey(DATA_KEYS) ? this : withSecret(RESTORE_KEY, restoreKey.bytes());
   }
 
   /** Replaces the key and keeps headers and lock, for a renewal. */

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.certificate.PrivateKeys;
 import io.swarmd.identity.lock.KeyLock;
+import io.swarmd.identity.lock.LockedException;
+import io.swarmd.identity.lock.LockedRecord;
 import io.swarmd.identity.lock.UnlockKey;
 import java.security.SecureRandom;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +39,19 @@ class KeyFileTest {
     assertThat(followed.needsRotation()).isTrue();
     assertThat(KeyFile.parse(followed.encode(), Optional.of(ONE)).needsRotation()).isTrue();
     assertThat(followed.withNeedsRotation(false).needsRotation()).isFalse();
+  }
+
+  @Test
+  void restoreKeyIsLockedAndAStaleOneLocksNobodyOut() {
+    UnlockKey restoreKey = UnlockKey.of(new byte[UnlockKey.BYTES]);
+    assertThat(clear.withRestoreKey(restoreKey)).as("a worker's file").isSameAs(clear);
+    KeyFile manager = clear.withSecret(KeyFile.DATA_KEYS, new byte[1]).withRestoreKey(restoreKey).following(lock(ONE, 5));
+    String header = PrivateKeys.among(manager.encode()).orElseThrow().headers().get(KeyFile.RESTORE_KEY);
+    assertThat(LockedRecord.read(header, Optional.of(ONE))).isEqualTo(restoreKey.bytes());
+    assertThatThrownBy(() -> LockedRecord.read(header, Optional.empty())).isInstanceOf(LockedException.class);
+
+    KeyFile rotatedByEarlierRelease = new KeyFile(clear.key(), Map.of(KeyFile.RESTORE_KEY, header), Map.of(), Optional.of(TWO));
+    assertThat(KeyFile.parse(rotatedByEarlierRelease.encode(), Optional.of(TWO)).restoreKey()).isEmpty();
   }
 
   @Test

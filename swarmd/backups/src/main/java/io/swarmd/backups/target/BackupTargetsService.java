@@ -3,6 +3,7 @@ package io.swarmd.backups.target;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Node;
+import io.swarmd.api.Resource;
 import io.swarmd.api.v1.AddBackupTargetRequest;
 import io.swarmd.api.v1.AddBackupTargetResponse;
 import io.swarmd.api.v1.BackupTarget;
@@ -11,16 +12,19 @@ import io.swarmd.api.v1.ListBackupTargetsRequest;
 import io.swarmd.api.v1.ListBackupTargetsResponse;
 import io.swarmd.api.v1.RemoveBackupTargetRequest;
 import io.swarmd.api.v1.RemoveBackupTargetResponse;
+import io.swarmd.api.v1.SwarmBackupState;
 import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.feature.Need;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.restic.LockOwner;
@@ -130,10 +134,21 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
           Transaction all = Calls.unfiltered(tx);
           checkCanAdd(target, all);
           all.create(Table.SECRET, TargetSecrets.secret(target));
+          if (Targets.forSwarm(all).contains(target)) {
+            markKeysUnsaved(all);
+          }
           return AddBackupTargetResponse.newBuilder().setCreated(created).build();
         });
       };
     });
+  }
+
+  /** The keys that were shown so far lack the new target's. */
+  private static void markKeysUnsaved(Transaction all) {
+    Optional<Resource> stored = all.get(Table.RESOURCE, SwarmBackupRecord.ID);
+    UnreadableRecordException.skipping(() -> SwarmBackupRecord.read(stored)).filter(SwarmBackupState::hasKeysShownAt)
+        .ifPresent(state -> all.update(Table.RESOURCE,
+            SwarmBackupRecord.with(state.toBuilder().clearKeysShownAt().build(), stored)));
   }
 
   /** A directory stays with the node that has the name now. Any machine that joins later could claim that name. */

@@ -110,6 +110,7 @@ class BareServersTest {
     assertThat(shown.replaceAll(" +", " ")).contains("[y/N]")
         .contains(PAGE.block("Context: ").replaceAll(" +", " ").lines().skip(1).toList());
     assertThat(type(NODES).lines()).containsExactly("m1 Ready manager", "m2 Ready manager", "m3 Ready manager");
+    assertThat(type("cat .docker/swarmd/*.keys")).contains(type("swarmctl cluster backup-keys").strip());
     assertThat(type("docker info -f {{.LiveRestoreEnabled}}")).isEqualTo("true");
   }
 
