@@ -8,6 +8,7 @@ import io.swarmd.agent.system.OsRelease;
 import io.swarmd.dockerapi.EngineApi;
 import io.swarmd.dockerapi.local.LocalEngine;
 import io.swarmd.dockerapi.system.Program;
+import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.boringssl.BoringSsl;
 import io.swarmd.identity.certificate.CertificateAuthority;
 import io.swarmd.identity.tls.ServerNames;
@@ -29,6 +30,7 @@ import io.swarmd.swarmd.machine.OldGenerationGc;
 import io.swarmd.swarmd.machine.StartUpMemory;
 import io.swarmd.swarmd.node.Node;
 import io.swarmd.swarmd.remote.DialStdioCommand;
+import io.swarmd.swarmd.swarmmode.OneTimeFlags;
 import io.swarmd.swarmd.swarmmode.SwarmMode;
 import io.swarmd.swarmd.takeover.TakeOver;
 import java.io.BufferedOutputStream;
@@ -122,17 +124,21 @@ public final class Main {
       return serve(Options.read(all), all);
     } catch (ParameterException unreadable) {
       return failed(unreadable.getMessage() + "; 'swarmd --help' lists the flags");
-    } catch (InvalidOption malformed) {
-      return failed(malformed.getMessage());
+    } catch (InvalidOption | IdentityException unusable) {
+      return failed(unusable.getMessage());
     }
   }
 
-  private static int serve(Options options, List<String> arguments) {
+  private static int serve(Options given, List<String> allArguments) {
     BoringSsl.use(); // HeadStart may still be loading it; this waits
+    OneTimeFlags oneTime = OneTimeFlags.of(given);
+    List<String> arguments = given.takeOver.dryRun ? allArguments : oneTime.withoutUsed(allArguments);
+    Options options = arguments.equals(allArguments) ? given : Options.read(arguments);
     options.check();
     if (options.takeOver.isRequested() && !TakeOver.announce(options, System.out)) {
       return 0;
     }
+    oneTime.begin();
     OldGenerationGc.limit();
     IdleMemory.watch();
     return options.engineApi.isEnabled() ? serveDocker(options, arguments) : serve(options);

@@ -11,6 +11,7 @@ import io.swarmd.ca.bootstrap.ClusterSettings;
 import io.swarmd.dockerapi.local.LocalEngine;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.file.StateDirectory;
+import io.swarmd.identity.file.UsedFlags;
 import io.swarmd.identity.remote.KnownManager;
 import io.swarmd.identity.remote.KnownManagers;
 import io.swarmd.identity.remote.ManagerListFile;
@@ -80,12 +81,24 @@ public record ManagerLauncher(Environment environment, Metrics metrics, Options 
         options.availability(), options.allocation.settings(), Duration.ofDays(options.recovery.lateRenewal), onLocked, failed,
         options.audit.syslog(options.hostname.isEmpty() ? MachineDescription.hostname() : options.hostname),
         new SecretDrivers(options.secretDriverDirectory, options::engineAddress), LocalEngine.at(options::engineAddress)));
-    forceNew.set(false);
+    if (forceNew.getAndSet(false)) {
+      confirmFlags(manager);
+    }
     if (options.engineApi.isEnabled()) {
       manager.expectDockerApi();
     }
     AdvertisedAddress address = AdvertisedAddress.keep(environment, identity, manager.group(), advertised.toString());
     return new Launched(manager, start.joinGroup(manager.group(), advertised.toString(), environment), address);
+  }
+
+  /** No manager may join while the next start would drop it. */
+  private void confirmFlags(Manager manager) {
+    try {
+      new UsedFlags(directory.path()).confirm();
+    } catch (IdentityException unwritable) {
+      manager.close();
+      throw unwritable;
+    }
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.swarmd.identity.certificate.RootCertificates;
 import io.swarmd.identity.file.CertificateFiles;
 import io.swarmd.identity.file.ImportMarker;
 import io.swarmd.identity.file.StateDirectory;
+import io.swarmd.identity.file.UsedFlags;
 import io.swarmd.identity.lock.KeyLock;
 import io.swarmd.model.backup.RestoredRecords;
 import io.swarmd.model.id.ObjectId;
@@ -83,6 +84,7 @@ public record Restoration(ImportedCluster origin, String address) {
       throw failure;
     }
     marker.delete();
+    new UsedFlags(directory.path()).confirm();
     BackupManifest manifest = contents.manifest();
     log.info("restored cluster {} as of {} from {}: {} objects, version {}; this manager is node {}",
         cluster.getId(), Instant.ofEpochSecond(manifest.getTakenAt().getSeconds()), origin, manifest.getObjects(),
@@ -101,7 +103,8 @@ public record Restoration(ImportedCluster origin, String address) {
 
   /** Whether a file must not be in the directory. Certificates may be, if the backup cannot provide them. */
   private static boolean isOfNode(String name) {
-    return !Set.of("swarmd.lock", "backups", CERTIFICATES).contains(name) && !name.contains(ADDRESS_FILES);
+    return !Set.of("swarmd.lock", "backups", CERTIFICATES).contains(name) && !name.contains(ADDRESS_FILES)
+        && !name.contains(UsedFlags.NAME);
   }
 
   private static void refuseUsed(ImportedCluster origin, Path directory, Predicate<String> used) {

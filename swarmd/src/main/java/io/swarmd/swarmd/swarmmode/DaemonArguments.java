@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  */
 record DaemonArguments(List<String> common, List<String> first) {
 
-  private static final String FORCED = "--force-new-cluster";
+  static final String FORCED = "--force-new-cluster";
   private static final String DRILL = "--restore-drill";
   /** Flags that create a node in an empty directory, and are rejected once there is one. */
   private static final Set<String> IMPORT_FLAGS = Set.of("--restore", "--restore-key", DRILL, "--take-over");

@@ -103,7 +103,7 @@ public final class StateDirectory implements AutoCloseable {
   }
 
   /**
-   * Deletes the directory's content, except for backups. The identity is deleted first, so that an interrupted node is no
+   * Deletes the directory's content, except for backups and {@link UsedFlags}. The identity is deleted first, so that an interrupted node is no
    * longer a member. The lock is deleted last, so that no other process starts in the meantime.
    *
    * @throws IdentityException when something cannot be deleted; the identity may be gone by then
@@ -126,7 +126,7 @@ public final class StateDirectory implements AutoCloseable {
     try {
       Directories.deleteTree(path.resolve(CERTIFICATES));
       for (Path child : Directories.children(path)) {
-        if (!child.endsWith(LOCK) && !child.endsWith(BACKUPS) && !kept.contains(child)) {
+        if (!child.endsWith(LOCK) && !child.endsWith(BACKUPS) && !child.endsWith(UsedFlags.NAME) && !kept.contains(child)) {
           Directories.deleteTree(child);
         }
       }
