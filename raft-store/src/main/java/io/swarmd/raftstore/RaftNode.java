@@ -294,8 +294,16 @@ final class RaftNode implements Incoming.Host, Outgoing.Host {
   }
 
   @Override
-  public boolean hasStored(TermIndex entry) {
-    return running().filter(now -> now.comparison().hasStored(entry)).isPresent();
+  public boolean mayAcknowledge(TermIndex entry, long leaderTerm) {
+    RunningNode now = running;
+    if (now == null || !now.comparison().hasStored(entry)) {
+      return false;
+    }
+    // Ratis holds this monitor from reading the log for a vote until it raises the term. So a vote either has seen the entry, or
+    // shows in the term.
+    synchronized (now.division()) {
+      return now.info().getCurrentTerm() == leaderTerm;
+    }
   }
 
   @Override

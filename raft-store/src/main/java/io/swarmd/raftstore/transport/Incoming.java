@@ -77,9 +77,9 @@ public final class Incoming {
      */
     default void appending(PeerId leader, AppendEntriesRequestProto request, long acknowledged) {}
 
-    /** Whether the log has synced this entry, and so all before it. The default keeps hosts of earlier releases working. */
-    default boolean hasStored(TermIndex entry) {
-      return true;
+    /** Whether the log has synced this entry, and so all before it, and this manager is still in the leader's term. */
+    default boolean mayAcknowledge(TermIndex entry, long leaderTerm) {
+      return false;
     }
 
     default InstallSnapshotReplyProto install(RaftServer server, InstallSnapshotRequestProto chunk) throws IOException {
@@ -109,7 +109,7 @@ public final class Incoming {
 
   public Incoming(Host host) {
     this.host = host;
-    this.appends = new OrderedAppends(host::hasStored);
+    this.appends = new OrderedAppends(host::mayAcknowledge);
   }
 
   /** The service definition to bind. */
@@ -125,10 +125,18 @@ public final class Incoming {
         .addMethod(Frames.READ_INDEX, ServerCalls.asyncUnaryCall((request, reply) -> answer(reply,
             request.getServerRequest(), server -> host.stillLeads().thenCompose(sure -> readIndex(server, request)))))
         .addMethod(Frames.INSTALL_SNAPSHOT, ServerCalls.asyncUnaryCall((request, reply) -> answer(reply,
-            request.getServerRequest(), server -> CompletableFuture.completedFuture(host.install(server, request)))))
+            request.getServerRequest(), server -> CompletableFuture.completedFuture(install(server, request)))))
         .addMethod(RaftTransportGrpc.getCompareStatesMethod(), ServerCalls.asyncUnaryCall(this::compare))
         .build();
     return ServerInterceptors.intercept(methods, new Sender.Check());
+  }
+
+  private InstallSnapshotReplyProto install(RaftServer server, InstallSnapshotRequestProto chunk)
+      throws IOException, InterruptedException {
+    if (chunk.getSnapshotChunk().getDone()) {
+      return appends.betweenWrites(server, () -> host.install(server, chunk));
+    }
+    return host.install(server, chunk);
   }
 
   private void compare(StateReport request, StreamObserver<StateReport> reply) {

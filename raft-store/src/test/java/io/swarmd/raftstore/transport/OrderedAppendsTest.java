@@ -22,12 +22,13 @@ class OrderedAppendsTest {
   private static final AppendEntriesReplyProto SUCCESS = reply(AppendResult.SUCCESS);
 
   private final Set<TermIndex> stored = new HashSet<>();
-  private final OrderedAppends appends = new OrderedAppends(stored::contains);
+  private final OrderedAppends appends = new OrderedAppends((entry, _) -> stored.contains(entry));
+  private final Ratis ratis = new Ratis();
   private final CompletableFuture<AppendEntriesReplyProto> write = new CompletableFuture<>();
 
   @Test
   void aRepeatedEntryIsAcknowledgedAfterItsFirstWrite() throws IOException {
-    var first = appends.append(new Ratis(write), ENTRY);
+    var first = appends.append(ratis.replying(write), ENTRY);
     var repeated = appends.append(replyingWith(SUCCESS), ENTRY);
     assertThat(repeated).isNotDone();
 
@@ -40,7 +41,7 @@ class OrderedAppendsTest {
 
   @Test
   void aRepeatedEntryIsRefusedIfItsFirstWriteFails() throws IOException {
-    var first = appends.append(new Ratis(write), ENTRY);
+    var first = appends.append(ratis.replying(write), ENTRY);
     var repeated = appends.append(replyingWith(SUCCESS), ENTRY);
 
     write.completeExceptionally(new IOException("no space left on device"));
@@ -53,7 +54,7 @@ class OrderedAppendsTest {
 
   @Test
   void heartbeatsAndRefusalsDoNotWaitForTheDisk() throws IOException {
-    assertThat(appends.append(new Ratis(write), ENTRY)).isNotDone();
+    assertThat(appends.append(ratis.replying(write), ENTRY)).isNotDone();
     AppendEntriesReplyProto refusal = reply(AppendResult.NOT_LEADER);
 
     assertThat(appends.append(replyingWith(SUCCESS), AppendEntriesRequestProto.getDefaultInstance()))
@@ -61,15 +62,30 @@ class OrderedAppendsTest {
     assertThat(appends.append(replyingWith(refusal), ENTRY)).isCompletedWithValue(refusal);
   }
 
+  @Test
+  void aNewServerDoesNotWaitForTheWritesOfAClosedOne() throws IOException {
+    assertThat(appends.append(new Ratis().replying(write), ENTRY)).isNotDone();
+    stored.add(TermIndex.valueOf(2, 7));
+
+    assertThat(appends.append(replyingWith(SUCCESS), ENTRY)).isCompletedWithValue(SUCCESS);
+  }
+
   private static AppendEntriesReplyProto reply(AppendResult result) {
     return AppendEntriesReplyProto.newBuilder().setResult(result).build();
   }
 
-  private static Ratis replyingWith(AppendEntriesReplyProto reply) {
-    return new Ratis(CompletableFuture.completedFuture(reply));
+  private Ratis replyingWith(AppendEntriesReplyProto reply) {
+    return ratis.replying(CompletableFuture.completedFuture(reply));
   }
 
-  private record Ratis(CompletableFuture<AppendEntriesReplyProto> reply) implements RaftServerAsynchronousProtocol {
+  private static final class Ratis implements RaftServerAsynchronousProtocol {
+    private CompletableFuture<AppendEntriesReplyProto> reply;
+
+    Ratis replying(CompletableFuture<AppendEntriesReplyProto> next) {
+      reply = next;
+      return this;
+    }
+
     @Override
     public CompletableFuture<AppendEntriesReplyProto> appendEntriesAsync(AppendEntriesRequestProto request) {
       return reply;
