@@ -2,6 +2,7 @@ package io.swarmd.swarmctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpContext;
 import com.sun.net.httpserver.HttpServer;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.Node;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which images the services of a stack get: those of registries, or those that are built for them. */
 class StackImagesTest {
@@ -81,7 +84,7 @@ class StackImagesTest {
 
   /** Returns the spec that the manager got, and keeps it there. */
   private ServiceSpec deploy(String file, String... flags) {
-    List<String> typed = new ArrayList<>(List.of("stack", "deploy", "-c", file, "shop"));
+    List<String> typed = new ArrayList<>(List.of("stack", "deploy", "-d", "-c", file, "shop"));
     typed.addAll(List.of(flags));
     line.shows(typed.toArray(String[]::new));
     ServiceSpec spec = switch (line.control.changes.getLast()) {
@@ -120,19 +123,31 @@ class StackImagesTest {
     assertThat(image(deploy(file("image: httpd:2"), "--resolve-image", "changed"))).isEqualTo("httpd:2@sha256:2");
     assertThat(image(deploy(file("image: nginx:1"), "--resolve-image", "never"))).isEqualTo("nginx:1");
     line.fails("invalid argument \"often\" for \"--resolve-image\" flag: must be always, changed or never",
-        "stack", "deploy", "-c", file("image: nginx"), "--resolve-image", "often", "shop");
+        "stack", "deploy", "-d", "-c", file("image: nginx"), "--resolve-image", "often", "shop");
   }
 
   @Test
   @Tag("compose-files-2")
-  void keepsDigestWithoutResponse() throws IOException {
+  void failsIfItWouldKeepADigestThatMayBeOutdated() throws IOException {
     useEngine();
     ServiceSpec first = deploy(file("image: nginx"));
     line.environment.put("DOCKER_HOST", "unix://" + directory.resolve("none"));
-    assertThat(deploy(file("image: nginx"))).isEqualTo(first);
-    assertThat(line.err).isEqualTo("Warning: cannot check for a newer nginx:latest, as the Docker API is unreachable at unix://"
-        + directory.resolve("none") + ": set DOCKER_HOST, or use --resolve-image never\n");
-    assertThat(deploy(file("image: nginx"), "--resolve-image", "never")).isEqualTo(first);
+    String file = file("image: nginx");
+    String error = file + ":3: services.web.image may have a newer version, but its digest is not known: %s. To deploy with the "
+        + "running image, use --resolve-image changed";
+    line.fails(error.formatted("the Docker API is unreachable at unix://" + directory.resolve("none") + " (set DOCKER_HOST)"),
+        "stack", "deploy", "-d", "-c", file, "shop");
+    useEngine();
+    HttpContext limit = engine.createContext("/distribution/nginx", exchange -> {
+      exchange.sendResponseHeaders(429, 0);
+      exchange.getResponseBody().write("{\"message\": \"too many requests\"}".getBytes(StandardCharsets.UTF_8));
+      exchange.close();
+    });
+    line.fails(error.formatted("too many requests"), "stack", "deploy", "-d", "-c", file, "shop");
+    engine.removeContext(limit);
+
+    line.environment.put("DOCKER_HOST", "unix://" + directory.resolve("none"));
+    assertThat(deploy(file, "--resolve-image", "changed")).isEqualTo(first);
     assertThat(line.err).isEmpty();
     deploy(file("image: httpd"));
     assertThat(line.err).as("nodes get a new name by themselves").isEmpty();
@@ -183,6 +198,40 @@ class StackImagesTest {
     assertThat(questions).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      image: app, build: .                         | image: app
+      image: app, build: .                         | image: docker.io/library/app:latest
+      image: app, build: .                         | image: app, pull_policy: never
+      build: .                                     | image: shop-web
+      image: app, build: {context: ., tags: [v:2]} | image: v:2
+      """)
+  void servicesThatNameABuiltImageGetThatBuild(String builder, String user) throws IOException {
+    installDocker();
+    useEngine();
+    Path file = Files.writeString(directory.resolve("compose.yaml"), "services: {job: {%s}, web: {%s}}".formatted(user, builder));
+
+    line.shows("stack", "deploy", "-d", "-c", file.toString(), "shop");
+
+    List<String> images = line.control.services.stream().map(service -> image(service.getSpec())).toList();
+    assertThat(images).hasSize(2).containsOnly(images.getFirst()).allMatch(image -> image.matches("shop-web:[0-9a-f]{12}"));
+    assertThat(Files.readAllLines(directory.resolve("calls"))).filteredOn(call -> call.startsWith("build")).hasSize(1);
+    assertThat(questions).isEmpty();
+  }
+
+  @Test
+  void missingSourcesGiveThePublishedImageUnlessTheServiceRunsABuild() throws IOException {
+    installDocker();
+    useEngine();
+    assertThat(image(deploy(file("image: nginx\nbuild: ./missing")))).isEqualTo("nginx:latest@sha256:1");
+    assertThat(line.err).startsWith("Warning: service web gets the published image nginx, as there is nothing to build in ");
+    assertThat(image(deploy(file("image: nginx\nbuild: {context: ., dockerfile: Dockerfile.prd}"))))
+        .as("docker is asked, and names the misspelled file").startsWith("shop-web:");
+
+    assertThat(line.run("stack", "deploy", "-d", "-c", file("image: nginx\nbuild: ./missing"), "shop")).isEqualTo(255);
+    assertThat(line.err).contains("services.web.build has nothing to build in ", "although the service runs a build");
+  }
+
   @Test
   void quietBuildShowsOnlyErrors() throws IOException {
     installDocker();
@@ -225,7 +274,7 @@ class StackImagesTest {
     node.getDescriptionBuilder().getPlatformBuilder().setOs("linux").setArchitecture("aarch64");
     line.control.nodes.add(node.build());
 
-    line.run("stack", "deploy", "-c", file("build: ."), "shop");
+    line.run("stack", "deploy", "-d", "-c", file("build: ."), "shop");
 
     assertThat(directory.resolve("calls")).content().contains(" --platform linux/arm64 ");
     assertThat(line.err).as("this docker ignores the flag").contains("gives an image for amd64, which no node has");
@@ -238,7 +287,7 @@ class StackImagesTest {
     deploy(file("build: ."));
     Files.delete(directory.resolve("calls"));
 
-    assertThat(line.shows("stack", "deploy", "-c", file("build: ."), "--dry-run", "shop"))
+    assertThat(line.shows("stack", "deploy", "-d", "-c", file("build: ."), "--dry-run", "shop"))
         .contains("Would build the image of service shop_web, and replace its tasks if the image changes\n");
     assertThat(Files.readAllLines(directory.resolve("calls"))).allMatch(call -> call.startsWith("version"));
   }
@@ -280,16 +329,13 @@ class StackImagesTest {
     assertThat(image(deploy(file("image: nginx\nbuild: .\npull_policy: missing")))).isEqualTo("nginx:latest@sha256:1");
     assertThat(image(deploy(file("image: own/web\nbuild: .\npull_policy: always")))).startsWith("shop-web:");
     assertThat(image(deploy(file("image: nginx\nbuild: .")))).startsWith("shop-web:");
-    assertThat(image(deploy(file("image: nginx\nbuild: ./missing")))).as("only the file is here")
-        .isEqualTo("nginx:latest@sha256:1");
-    assertThat(line.err).startsWith("Warning: service web gets the published image nginx, as there is nothing to build in ");
     assertThat(image(deploy(file("image: absent\nbuild: .\npull_policy: never")))).startsWith("shop-web:");
     Files.writeString(directory.resolve("broken"), "");
     assertThat(image(deploy(file("image: nginx\npull_policy: never")))).startsWith("shop-web:");
     assertThat(image(deploy(file("image: nginx\nbuild: .\npull_policy: never")))).as("not built").startsWith("shop-web:");
     String file = file("image: nginx\npull_policy: build");
     line.fails(file + ":4: services.web.pull_policy is build, but the service has no build context: add build: DIRECTORY",
-        "stack", "deploy", "-c", file, "shop");
+        "stack", "deploy", "-d", "-c", file, "shop");
   }
 
   @Test
@@ -297,19 +343,19 @@ class StackImagesTest {
     String file = file("build: .");
     line.environment.put("PATH", directory.toString());
     line.fails(file + ":3: services.web.build needs the docker CLI, which is not installed: install it, or use an image from a "
-        + "registry", "stack", "deploy", "-c", file, "shop");
+        + "registry", "stack", "deploy", "-d", "-c", file, "shop");
 
     installDocker();
     Path off = Files.writeString(directory.resolve("engine-is-off"), "");
     line.fails(file + ":3: services.web.build needs a Docker Engine, but none is reachable: start one, set DOCKER_HOST, or use "
-        + "an image from a registry", "stack", "deploy", "-c", file, "shop");
+        + "an image from a registry", "stack", "deploy", "-d", "-c", file, "shop");
 
     Files.delete(off);
     Files.writeString(directory.resolve("broken"), "");
-    assertThat(line.run("stack", "deploy", "-c", file, "shop")).isEqualTo(255);
+    assertThat(line.run("stack", "deploy", "-d", "-c", file, "shop")).isEqualTo(255);
     assertThat(line.err).isEqualTo(
         "building it\nError: " + file + ":3: services.web.build cannot be built: see docker's output above\n");
-    line.run("stack", "deploy", "-c", file("image: own/web\nbuild: ."), "shop");
+    line.run("stack", "deploy", "-d", "-c", file("image: own/web\nbuild: ."), "shop");
     assertThat(line.err).endsWith("output above; write pull_policy: missing to take own/web from its registry\n");
     assertThat(line.control.changes).isEmpty();
   }

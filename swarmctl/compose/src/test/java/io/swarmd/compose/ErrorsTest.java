@@ -120,6 +120,10 @@ class ErrorsTest {
       "network_mode: service:b | depends_on names b, and there is no such service: check the name",
       "depends_on: [p]        | depends_on names p, whose profiles are not active: add one with --profile, or write required: "
           + "false",
+      "build: {context: ., additional_contexts: {a: 'service:p'}} | build.additional_contexts names p, whose profiles are not "
+          + "active: add one with --profile",
+      "build: {context: ., additional_contexts: ['a=service:b']} | build.additional_contexts names b, and there is no such "
+          + "service: check the name",
       "network_mode: host, networks: [default] | has both network_mode and networks: use only one",
       "scale: 2, deploy: {replicas: 3} | scale is 2, but deploy.replicas is 3: use only one",
       "cpus: 1, deploy: {resources: {limits: {cpus: '2'}}} | cpus is 1.0, but deploy.resources.limits.cpus is 2.0: use only one",

@@ -36,8 +36,9 @@ record ImageBuild(Project project, Service service, Build build, UnaryOperator<S
       return true;
     }
     Path directory = Path.of(build.context());
-    return Files.isDirectory(directory)
-        && (build.dockerfileInline().isPresent() || Files.exists(directory.resolve(build.dockerfile().orElse("Dockerfile"))));
+    // With the usual file next to it, a missing one is misspelled, and the build says so.
+    return Files.isDirectory(directory) && (build.dockerfileInline().isPresent() || Files.exists(directory.resolve("Dockerfile"))
+        || Files.exists(directory.resolve(build.dockerfile().orElse("Dockerfile"))));
   }
 
   /** A context may also be a URL, which is no valid {@link Path} on Windows. */

@@ -9,6 +9,8 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.compose.project.Project;
 import io.swarmd.compose.project.Service;
 import io.swarmd.model.image.ImageFallback;
+import io.swarmd.model.image.ImageName;
+import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.stack.DeploySpecs;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
@@ -32,6 +34,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Chooses each service's image: the registry's current one, or a local one, which is built first if the service has
@@ -53,8 +56,11 @@ final class ServiceImages {
   /** Names of images of this machine's Engine, by service. */
   private final Map<String, String> local = new HashMap<>();
   private final Set<String> building = new HashSet<>();
-  /** Images for which no Engine could be queried. */
-  private final Set<String> unresolved = new HashSet<>();
+  /** The services with {@code build}, by the names of their results. */
+  private final Map<ImageName, Service> builders = new HashMap<>();
+  /** By image. One that is neither here nor found had no Engine to ask. */
+  private final Map<String, String> lookupErrors = new HashMap<>();
+  private final Set<String> reported = new HashSet<>();
   private final Map<String, Future<Optional<RegistryImage>>> queries = new HashMap<>();
   private final Map<String, Optional<String>> logins = new HashMap<>();
   private final RegistryImages registries;
@@ -68,6 +74,8 @@ final class ServiceImages {
     this.builds = builds;
     this.registries = new RegistryImages(in);
     this.nodes = Suppliers.memoize(in::listNodes);
+    project.services().values()
+        .forEach(service -> namesOfBuild(service).forEach(name -> builders.putIfAbsent(ImageName.of(name), service)));
   }
 
   /** The names of the services whose images were not built, although a deploy would. */
@@ -91,29 +99,60 @@ final class ServiceImages {
    * @param stored the service as it is now
    */
   ServiceSpec choose(Service service, ServiceSpec wanted, Optional<ServiceSpec> stored) {
-    boolean isBuilt = service.build().isPresent();
-    boolean isSourceMissing = isBuilt && service.image().isPresent() && !ImageBuild.isSourceHere(service.build().get());
-    if (isSourceMissing && service.pullPolicy().isEmpty()) {
-      in.err().println("Warning: service " + service.name() + " gets the published image " + service.image().get()
-          + ", as there is nothing to build in " + service.build().get().context());
+    if (service.build().isPresent() && isSourceMissing(service) && service.pullPolicy().isEmpty()) {
+      acceptPublishedImage(service, stored);
     }
-    String policy = service.pullPolicy().orElse(isSourceMissing ? "missing" : "build");
-    if (policy.equals("never") || isBuilt && (policy.equals("build") || service.image().isEmpty())) {
-      return withLocal(service, wanted, stored);
+    Service origin = origin(service);
+    return isLocal(origin) ? withLocal(origin, wanted, stored) : resolved(service, wanted, stored);
+  }
+
+  /** The service that builds this one's image; itself if there is no other. */
+  private Service origin(Service service) {
+    if (service.build().isPresent() || service.image().isEmpty()) {
+      return service;
     }
-    if (isBuilt && registryImage(wanted).isEmpty()) {
-      return withLocal(service, wanted, stored);
+    Service builder = builders.get(ImageName.of(service.image().get()));
+    return builder != null && isLocal(builder) ? builder : service;
+  }
+
+  /** The names that a build gets from Docker Compose. */
+  private Stream<String> namesOfBuild(Service service) {
+    return service.build().stream().flatMap(build ->
+        Stream.concat(Stream.of(service.image().orElse(repository(service))), build.tags().stream()));
+  }
+
+  private boolean isLocal(Service service) {
+    if (isNeverPulled(service) || service.build().isEmpty()) {
+      return isNeverPulled(service);
     }
-    return resolved(wanted, stored);
+    String policy = service.pullPolicy().orElse(isSourceMissing(service) ? "missing" : "build");
+    return policy.equals("build") || service.image().isEmpty()
+        || registryImage(ServiceTranslation.withTag(service.image().get())).isEmpty();
+  }
+
+  private static boolean isSourceMissing(Service service) {
+    return service.image().isPresent() && !ImageBuild.isSourceHere(service.build().orElseThrow());
+  }
+
+  /** Where the service runs a build, missing sources are a mistake, such as an incomplete checkout. */
+  private void acceptPublishedImage(Service service, Optional<ServiceSpec> stored) {
+    String image = service.image().orElseThrow();
+    String context = service.build().orElseThrow().context();
+    if (stored.flatMap(spec -> ServiceOption.BUILT_IMAGE.value(spec.getAnnotations())).isPresent()) {
+      throw buildError(service, "has nothing to build in " + context + ", although the service runs a build: restore the files, "
+          + "or write pull_policy: missing to take " + image + " from its registry");
+    }
+    in.err().println("Warning: service " + service.name() + " gets the published image " + image
+        + ", as there is nothing to build in " + context);
   }
 
   /** As {@code docker stack deploy} does it with its flag {@code --resolve-image}. */
-  private ServiceSpec resolved(ServiceSpec wanted, Optional<ServiceSpec> stored) {
+  private ServiceSpec resolved(Service service, ServiceSpec wanted, Optional<ServiceSpec> stored) {
     Optional<ServiceSpec> same = stored.filter(spec -> DeploySpecs.imageName(spec).equals(DeploySpecs.imageName(wanted)));
     String when = whenToResolve();
     if (when.equals("always") || when.equals("changed") && same.isEmpty()) {
-      Optional<RegistryImage> found = registryImage(wanted);
       String image = wanted.getTask().getContainer().getImage();
+      Optional<RegistryImage> found = registryImage(image);
       if (found.isPresent()) {
         if (!found.get().registryError().isEmpty()) {
           in.warn(List.of(ImageFallback.toBuild(wanted, found.get().registryError())));
@@ -121,32 +160,37 @@ final class ServiceImages {
         return DeploySpecs.withImage(wanted, image.contains("@") ? image : image + "@" + found.get().digest(),
             found.get().platforms());
       }
-      if (same.isPresent() && !image.contains("@") && unresolved.remove(image)) {
-        in.err().println("Warning: cannot check for a newer " + image + ", as the Docker API is unreachable at "
-            + registries.address()
-            + ": set DOCKER_HOST, or use --resolve-image never");
-      }
+      reportUnknownDigest(service, image, same);
     }
     return same.map(ServiceSpec::getTask).map(task ->
         DeploySpecs.withImage(wanted, task.getContainer().getImage(), task.getPlacement().getPlatformsList())).orElse(wanted);
   }
 
-  private Optional<RegistryImage> registryImage(ServiceSpec wanted) {
-    String image = wanted.getTask().getContainer().getImage();
+  /** A service with a digest would keep it, and the deploy would succeed without the image that was just pushed. */
+  private void reportUnknownDigest(Service service, String image, Optional<ServiceSpec> same) {
+    boolean isPinned = same.filter(spec -> spec.getTask().getContainer().getImage().contains("@")).isPresent();
+    if (isPinned && !image.contains("@")) {
+      String cause =
+          lookupErrors.getOrDefault(image, "the Docker API is unreachable at " + registries.address() + " (set DOCKER_HOST)");
+      throw new CommandException(project.problem("may have a newer version, but its digest is not known: " + cause
+          + ". To deploy with the running image, use --resolve-image changed", "services", service.name(), "image").toString());
+    }
+    if (lookupErrors.containsKey(image) && reported.add(image)) {
+      in.err().println("Warning: nodes may run different versions of " + image + ", as its digest is not known: "
+          + lookupErrors.get(image));
+    }
+  }
+
+  private Optional<RegistryImage> registryImage(String image) {
     return image.equals(HOST_IMAGE) ? Optional.empty() : lookups.computeIfAbsent(image, this::lookUp);
   }
 
   private Optional<RegistryImage> lookUp(String image) {
     try {
-      Optional<RegistryImage> found = queries.computeIfAbsent(image, this::startQuery).get();
-      if (found.isEmpty()) {
-        unresolved.add(image);
-      }
-      return found;
+      return queries.computeIfAbsent(image, this::startQuery).get();
     } catch (ExecutionException failed) {
       Throwables.throwIfUnchecked(failed.getCause());
-      in.err().println("Warning: nodes may run different versions of " + image + ", as its digest is not known: "
-          + failed.getCause().getMessage());
+      lookupErrors.put(image, failed.getCause().getMessage());
       return Optional.empty();
     } catch (InterruptedException interrupted) {
       throw CommandException.interrupted();
@@ -160,6 +204,7 @@ final class ServiceImages {
     }
     Set<String> pulled = project.services().values().stream()
         .filter(service -> service.build().isEmpty() && !isNeverPulled(service))
+        .filter(service -> service.image().map(ImageName::of).filter(builders::containsKey).isEmpty())
         .map(service -> ServiceTranslation.name(project, service.name())).collect(Collectors.toSet());
     specs.stream().filter(spec -> pulled.contains(spec.getAnnotations().getName()))
         .map(spec -> spec.getTask().getContainer().getImage()).filter(image -> !image.equals(HOST_IMAGE))
@@ -251,12 +296,18 @@ final class ServiceImages {
   /** Finds the result by a temporary tag, as another deploy that builds on the same Engine may move the others. */
   private String build(Service service) {
     String temporary = repository(service) + ":building-" + Long.toHexString(ThreadLocalRandom.current().nextLong());
-    new ImageBuild(project, service, service.build().orElseThrow(), other -> local(project.services().get(other)),
+    new ImageBuild(project, service, service.build().orElseThrow(), other -> base(project.services().get(other)),
         engine(service).crossPlatform(nodes.get()))
         .run(docker(service), List.of(repository(service), temporary), in.on(StackCommands.QUIET.name()));
     String name = tagWithId(service, temporary);
     docker(service).query("image", "rm", temporary);
     return name;
+  }
+
+  /** The image of a service that another one is built from. */
+  private String base(Service service) {
+    Service origin = origin(service);
+    return isLocal(origin) ? local(origin) : origin.image().orElseThrow();
   }
 
   private String tagWithId(Service service, String found) {

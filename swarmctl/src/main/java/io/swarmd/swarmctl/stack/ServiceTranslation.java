@@ -140,10 +140,6 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     service.networking().networkMode().filter(GroupLabels::isShared).ifPresent(mode ->
         Stream.of("hostname", "domainname", "dns", "dns_opt", "dns_search", "extra_hosts").filter(service.attributes()::contains)
             .forEach(attribute -> warnings.add(project.problem(service, "is ignored: it comes from " + mode, attribute))));
-    if (service.container().entrypoint().filter(List::isEmpty).isPresent() && entrypoint().isEmpty()) {
-      warnings.add(
-          project.problem(service, "is empty, which a cluster ignores without a command: add command", "entrypoint"));
-    }
     service.container().environment().forEach((name, value) -> {
       if (value.filter(text -> isForeignTemplate(text, service.deploy().labels())).isPresent()) {
         warnings.add(project.problem(service,
@@ -288,11 +284,17 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
   /** A spec without an entrypoint keeps that of the image. One empty word clears it, and the image's command with it. */
   private List<String> entrypoint() {
     boolean hasCommand = service.container().command().filter(words -> !words.isEmpty()).isPresent();
-    return service.container().entrypoint().map(words -> words.isEmpty() && hasCommand ? List.of("") : words).orElse(List.of());
+    if (service.container().entrypoint().filter(List::isEmpty).isEmpty()) {
+      return service.container().entrypoint().orElse(List.of());
+    }
+    if (!hasCommand) {
+      reject("is empty, which a cluster supports only with a command: add command", "entrypoint");
+    }
+    return List.of("");
   }
 
   /** Writes the name as Docker's clients send it, without the default registry and with a tag. */
-  private static String withTag(String image) {
+  static String withTag(String image) {
     String name = image.replaceFirst("^(index\\.)?docker\\.io/", "").replaceFirst("^library/([^/]+)$", "$1");
     return name.isEmpty() || name.contains("@") || name.matches("[0-9a-f]{64}")
         || name.indexOf(':', name.lastIndexOf('/') + 1) >= 0 ? name : name + ":latest";

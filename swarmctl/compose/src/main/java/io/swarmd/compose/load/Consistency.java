@@ -24,6 +24,7 @@ final class Consistency {
       "pids_limit", List.of("resources", "limits", "pids"),
       "mem_reservation", List.of("resources", "reservations", "memory"));
 
+  private static final String SERVICE = "service:";
   private static final int MAX_CHAIN_LENGTH = 500;
 
   private final Fields project;
@@ -64,6 +65,9 @@ final class Consistency {
     if (service.get("build") instanceof Fields build) {
       Defaults.items(build.get("secrets"))
           .forEach(file -> checkDeclared("secrets", text(file, "source"), file.place(), at.child("build")));
+      if (build.get("additional_contexts") instanceof Fields contexts) {
+        contexts.fields().values().forEach(context -> baseService(context, at.child("build").child("additional_contexts")));
+      }
     }
     mounts(service, at);
     names(service, "depends_on").forEach((name, place) -> dependency(service, name, place, at.child("depends_on")));
@@ -103,14 +107,28 @@ final class Consistency {
     }
   }
 
+  private void baseService(Value context, Attribute at) {
+    if (!(context instanceof Scalar(String text, Place place)) || !text.startsWith(SERVICE)) {
+      return;
+    }
+    String name = text.substring(SERVICE.length());
+    if (!services.fields().containsKey(name)) {
+      at.error(place, whyMissing(name) + (inactive.contains(name) ? "" : ": check the name"));
+    }
+  }
+
+  private String whyMissing(String service) {
+    return inactive.contains(service) ? "names " + service + ", whose profiles are not active: add one with --profile"
+        : "names " + service + ", and there is no such service";
+  }
+
   private void dependency(Fields service, String name, Place place, Attribute at) {
     if (services.fields().containsKey(name)) {
       return;
     }
     boolean isRequired = !(service.get("depends_on") instanceof Fields all && all.get(name) instanceof Fields dependency
         && Boolean.FALSE.equals(Value.plain(dependency.get("required"))));
-    String cause = inactive.contains(name) ? "names " + name + ", whose profiles are not active: add one with --profile"
-        : "names " + name + ", and there is no such service";
+    String cause = whyMissing(name);
     if (isRequired) {
       at.error(place, cause + (inactive.contains(name) ? ", or write required: false" : ": check the name"));
     } else if (!inactive.contains(name)) {
