@@ -22,7 +22,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Attributes that Docker Compose runs, and that {@code docker stack deploy} rejects or gets wrong. */
@@ -41,7 +40,7 @@ class ComposeAttributesTest {
   }
 
   private Map<String, ServiceSpec> deploy(String text) throws IOException {
-    line.shows("stack", "deploy", "--resolve-image", "never", "-c", file(text), "shop");
+    line.shows("stack", "deploy", "-d", "--resolve-image", "never", "-c", file(text), "shop");
     return line.control.changes.stream().filter(CreateServiceRequest.class::isInstance)
         .map(change -> ((CreateServiceRequest) change).getSpec())
         .collect(Collectors.toMap(spec -> spec.getAnnotations().getName(), spec -> spec));
@@ -75,9 +74,11 @@ class ComposeAttributesTest {
   }
 
   @Test
-  void emptyEntrypointWithoutACommandGetsAWarning() throws IOException {
-    assertThat(container("entrypoint: []").getCommandList()).isEmpty();
-    assertThat(line.err).contains("services.web.entrypoint is empty");
+  void emptyEntrypointWithoutACommandIsRefused() throws IOException {
+    String file = file("services:\n  web: {image: x, entrypoint: []}");
+
+    line.fails(file + ":2: services.web.entrypoint is empty, which a cluster supports only with a command: add command",
+        "stack", "deploy", "-d", "-c", file, "shop");
   }
 
   @Test
@@ -105,7 +106,7 @@ class ComposeAttributesTest {
     String file = file("services: {a.b: {image: x}, a-b: {image: x}}");
 
     line.fails(file + ":1: services.a.b gets the same name on a cluster as a-b: rename one of them",
-        "stack", "deploy", "-c", file, "shop");
+        "stack", "deploy", "-d", "-c", file, "shop");
   }
 
   @Test
@@ -154,7 +155,7 @@ class ComposeAttributesTest {
     String file = file("services: {web: {image: x, volumes: ['data:data']}}\nvolumes: {data: {}}");
 
     line.fails(file + ":1: services.web.volumes.0 mounts at data, which is not an absolute path: begin it with /",
-        "stack", "deploy", "-c", file, "shop");
+        "stack", "deploy", "-d", "-c", file, "shop");
     assertThat(line.control.changes).isEmpty();
   }
 
@@ -204,18 +205,12 @@ class ComposeAttributesTest {
     assertThat(privileges.getSelinuxContext().getLevel()).isEqualTo("s0:c1");
   }
 
-  @ParameterizedTest
-  @CsvSource({"ingress, 10.0.0.0/16, overlaps network ingress", "shop_default, 10.8.0.0/24, 10.8.0.0/24 is ignored",
-      "ingress, 10.9.5.0/24, overlaps the route 10.9.0.0/16"})
-  void subnetThatCannotWorkGetsAWarning(String existing, String subnet, String warning) throws IOException {
-    Network.Builder network = Network.newBuilder().setId("n");
-    network.getSpecBuilder().getAnnotationsBuilder().setName(existing);
-    network.getIpamBuilder().addConfigsBuilder().setSubnet("10.0.0.0/24");
-    line.control.networks.add(network.build());
+  @Test
+  void subnetThatHidesARouteGetsAWarning() throws IOException {
     Node.Builder node = Node.newBuilder().setId("w1");
     node.getDescriptionBuilder().getNetworkBuilder().addRoutes("10.9.0.0/16");
     line.control.nodes.add(node.build());
-    deploy("services: {web: {image: x}}\nnetworks: {default: {ipam: {config: [{subnet: " + subnet + "}]}}}");
-    assertThat(line.err).contains(warning);
+    deploy("services: {web: {image: x}}\nnetworks: {default: {ipam: {config: [{subnet: 10.9.5.0/24}]}}}");
+    assertThat(line.err).contains("overlaps the route 10.9.0.0/16");
   }
 }

@@ -111,7 +111,7 @@ class StackVolumesTest {
         + "volumes: {data: {}, more: {}, cache: {labels: {swarmd.home: 'false'}},"
         + " nfs: {driver_opts: {type: nfs, device: ':/new'}}}\n");
     line.control.changes.clear();
-    return line.run(Stream.concat(Stream.of("stack", "deploy", "-c", file.toString(), "shop"), Stream.of(flags))
+    return line.run(Stream.concat(Stream.of("stack", "deploy", "-d", "-c", file.toString(), "shop"), Stream.of(flags))
         .toArray(String[]::new));
   }
 
@@ -259,10 +259,11 @@ class StackVolumesTest {
   }
 
   @Test
-  void otherOptionsAreNamed() throws IOException {
+  void otherOptionsAreRefused() throws IOException {
     copy("shop_nfs", "w1").putOptions("type", "nfs").putOptions("device", ":/old");
 
-    assertThat(deploy("db: {image: db, volumes: ['data:/data', 'nfs:/nfs'], deploy: {replicas: 2}}")).isZero();
+    assertThat(deploy("db: {image: db, volumes: ['data:/data', 'nfs:/nfs'], deploy: {replicas: 2}}")).isEqualTo(255);
+    assertThat(line.control.changes).isEmpty();
     assertThat(line.err).contains("w1 has volume shop_nfs with a different driver or options");
   }
 

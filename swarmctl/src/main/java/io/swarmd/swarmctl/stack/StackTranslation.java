@@ -10,7 +10,7 @@ import io.swarmd.api.v1.TestDeploymentRequest;
 import io.swarmd.compose.problem.Problem;
 import io.swarmd.compose.project.Deploy;
 import io.swarmd.compose.project.Project;
-import io.swarmd.model.network.SubnetWarnings;
+import io.swarmd.model.network.NetworkConflicts;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.scaling.Scaling;
@@ -74,8 +74,8 @@ final class StackTranslation {
     if (LeaderRelease.isKnownToAll(stored.managers(), Release.SIXTH)) {
       ComposeDefaults.addLabels(wanted, stored);
     }
-    in.warn(wanted.networks.values().stream()
-        .flatMap(network -> SubnetWarnings.of(network, stored.networks(), stored::nodes).stream()).toList());
+    in.warn(wanted.networks.values().stream().filter(network -> !stored.hasNetwork(network.getAnnotations().getName()))
+        .flatMap(network -> NetworkConflicts.withRoutes(network, stored::nodes).stream()).toList());
     problems.addAll(new DeployCheck(project, wanted, stored).problems());
     DeployReport.failOn(problems);
   }

@@ -163,8 +163,8 @@ public final class HomePlan {
                 : "first run \"docker compose down\" there, for the project " + copy.getComposeProject()));
       }
       if (driver.filter(requested -> differs(requested, copy)).isPresent()) {
-        warnings.add(copy.getNodeName() + " has " + label(volume) + " with a different driver or options, which override those "
-            + "in the file: rename the volume, or remove it from that node");
+        errors.add(copy.getNodeName() + " has " + label(volume) + " with a different driver or options, which would override "
+            + "those in the file: rename the volume, or remove it from that node");
       }
     }
   }

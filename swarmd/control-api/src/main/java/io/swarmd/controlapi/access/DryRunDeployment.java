@@ -12,7 +12,9 @@ import io.swarmd.api.CreateNetworkRequest;
 import io.swarmd.api.CreateSecretRequest;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.CreateVolumeRequest;
+import io.swarmd.api.Network;
 import io.swarmd.api.NetworkAttachmentConfig;
+import io.swarmd.api.NetworkSpec;
 import io.swarmd.api.RemoveServiceRequest;
 import io.swarmd.api.Secret;
 import io.swarmd.api.SecretReference;
@@ -42,6 +44,7 @@ import io.swarmd.controlapi.service.Services;
 import io.swarmd.controlapi.volume.ClusterVolumes;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.network.NetworkConflicts;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.service.Stack;
 import io.swarmd.store.StoreException;
@@ -85,8 +88,7 @@ public final class DryRunDeployment {
   private TestDeploymentResponse deploy(TestDeploymentRequest request) {
     StoreView before = run.view();
     request.getRemovedServicesList().forEach(this::remove);
-    request.getNetworksList().forEach(spec -> createOnce(Table.NETWORK, spec.getAnnotations().getName(),
-        () -> run.write(new Networks(environment).create(CreateNetworkRequest.newBuilder().setSpec(spec).build()))));
+    request.getNetworksList().forEach(this::put);
     request.getSecretsList().forEach(this::put);
     request.getConfigsList().forEach(this::put);
     request.getVolumesList().forEach(spec -> createOnce(Table.VOLUME, spec.getAnnotations().getName(),
@@ -115,7 +117,23 @@ public final class DryRunDeployment {
             environment.now()))));
   }
 
-  /** A deploy never changes existing networks and volumes. */
+  /** A network cannot change, so the deploy would otherwise succeed without what its file asks for. */
+  private void put(NetworkSpec spec) {
+    String name = spec.getAnnotations().getName();
+    Optional<Network> stored = named(Table.NETWORK, name);
+    attempt(Table.NETWORK, name, stored.isPresent() ? Action.KEEP : Action.CREATE, () -> {
+      Optional<String> conflict = stored.isPresent() ? NetworkConflicts.withExisting(spec, stored.get())
+          : NetworkConflicts.withOthers(spec, run.view().all(Table.NETWORK));
+      if (conflict.isPresent()) {
+        throw Refusal.failedPrecondition(conflict.get());
+      }
+      if (stored.isEmpty()) {
+        run.write(new Networks(environment).create(CreateNetworkRequest.newBuilder().setSpec(spec).build()));
+      }
+    });
+  }
+
+  /** A deploy never changes existing volumes. */
   private void createOnce(Table<?> table, String name, Runnable create) {
     boolean present = named(table, name).isPresent();
     attempt(table, name, present ? Action.KEEP : Action.CREATE, present ? () -> {} : create);
