@@ -9,7 +9,6 @@ import io.swarmd.api.NodeSpec;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.PortConfig.PublishMode;
-import io.swarmd.api.Resources;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
@@ -22,13 +21,9 @@ import io.swarmd.model.engine.EngineNeed;
 import io.swarmd.model.network.HostNetwork;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.node.NetworkCarrier;
-import io.swarmd.model.placement.NodeRule;
 import io.swarmd.model.placement.NodeRules;
 import io.swarmd.model.placement.RequestedNetworks.RequestedNetwork;
 import io.swarmd.model.port.PortNumber;
-import io.swarmd.model.resource.Amounts;
-import io.swarmd.model.resource.Available;
-import io.swarmd.model.resource.GenericResources;
 import io.swarmd.model.rollout.RolloutText;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.ExecJob;
@@ -56,8 +51,8 @@ import io.swarmd.store.home.Homes;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -162,73 +157,22 @@ final class ServiceAdvice {
 
   /** Ignores what other tasks reserve. Empty when a node could run the service, and while no node is up. */
   static Optional<String> onNodes(Service service, StoreView view) {
-    TaskSpec task = service.getSpec().getTask();
     List<Node> up = view.all(Table.NODE).stream().filter(node -> ReadyFilter.ready(node) || isReconnecting(node)).toList();
     if (up.isEmpty()) {
       return Optional.empty();
     }
-    List<Constraint> constraints = Constraint.parseOrNone(task.getPlacement().getConstraintsList());
-    List<Node> allowed = up.stream().filter(node -> Constraint.allMatch(constraints, node)).toList();
-    if (allowed.isEmpty()) {
-      return ServiceOption.WARN_OF_UNKNOWN_LABELS.isOn(service.getSpec()) ? Optional.empty() // warned elsewhere
-          : Optional.of(ofConstraints(constraints, up));
-    }
     Task asking = NodeRules.taskOf(service);
-    List<Node> capable = allowed;
-    // A node without an Engine fails other rules too, but this one is more informative. The team's rule has its own advice.
-    for (NodeRules kind : Stream.concat(Stream.of(NodeRules.CONTAINER), Stream.of(NodeRules.values())).distinct().toList()) {
-      Optional<NodeRule> rule = kind.of(asking, Optional.empty());
-      List<Node> passing = rule.isEmpty() ? capable : capable.stream().filter(rule.get().passes()).toList();
-      if (passing.isEmpty()) {
-        return Optional.of(kind != NodeRules.CONTAINER ? ofRule(rule.get(), capable) : "add a node with Docker Engine"
-            + (allowed.size() < up.size() ? " that its constraints allow" : "") + ": no node has one for "
-            + EngineNeed.of(task).orElseThrow());
-      }
-      capable = passing;
+    CapableNodes capable = CapableNodes.of(asking, up, Set.of());
+    if (capable.isRuledOutByConstraints() && ServiceOption.WARN_OF_UNKNOWN_LABELS.isOn(service.getSpec())) {
+      return Optional.empty(); // warned elsewhere
     }
-    List<Node> left = capable;
-    return ofResources(Available.reservedBy(task), left).or(() -> ofDirectories(service.getSpec(), asking, left, view));
+    return capable.obstacle().or(() -> ofDirectories(service.getSpec(), asking, capable.nodes(), view));
   }
 
   /** After a leader change, a node's state is unknown until it has found the new leader. */
   private static boolean isReconnecting(Node node) {
     return node.getStatus().getState() == NodeStatus.State.UNKNOWN && node.hasDescription()
         && node.getSpec().getAvailability() == NodeSpec.Availability.ACTIVE;
-  }
-
-  private static String ofRule(NodeRule rule, List<Node> failing) {
-    return "add a node for " + (rule.requirement().isEmpty() ? "this service" : rule.requirement()) + ": no node fits ("
-        + failing.stream().map(rule.cause()).map(cause -> cause.isEmpty() ? rule.failure() : cause).distinct().sorted()
-            .collect(Collectors.joining(", ")) + ")";
-  }
-
-  private static String ofConstraints(List<Constraint> constraints, List<Node> up) {
-    List<Constraint> unmet = constraints.stream().filter(one -> up.stream().noneMatch(one::matches)).toList();
-    List<Constraint> named = unmet.isEmpty() ? constraints : unmet;
-    return "change a node or the constraint: no node meets "
-        + named.stream().map(Constraint::toString).collect(Collectors.joining(" and "));
-  }
-
-  private static Optional<String> ofResources(Resources requested, List<Node> nodes) {
-    long memory = maxAmount(nodes, Resources::getMemoryBytes);
-    long cpus = maxAmount(nodes, Resources::getNanoCpus);
-    if (requested.getMemoryBytes() > memory) {
-      return Optional.of(excessiveReservation(Amounts.bytes(memory) + " of memory", Amounts.bytes(requested.getMemoryBytes())));
-    }
-    if (requested.getNanoCpus() > cpus) {
-      return Optional.of(excessiveReservation(Amounts.cpus(cpus) + " CPUs", Amounts.cpus(requested.getNanoCpus())));
-    }
-    return requested.getGenericList().stream().filter(one -> nodes.stream().noneMatch(
-        node -> GenericResources.enough(node.getDescription().getResources().getGenericList(), List.of(one)))).findFirst()
-        .map(one -> "reserve less " + GenericResources.kind(one) + ", or add a node with more: no node has enough of it");
-  }
-
-  private static long maxAmount(List<Node> nodes, ToLongFunction<Resources> amount) {
-    return nodes.stream().map(node -> node.getDescription().getResources()).mapToLong(amount).max().orElse(0);
-  }
-
-  private static String excessiveReservation(String maximum, String requested) {
-    return "reserve no more than " + maximum + ": no node has more, and the service asks for " + requested;
   }
 
   /** Engines refuse to mount a directory that their machine does not have. */
@@ -309,7 +253,7 @@ final class ServiceAdvice {
    * The task as it will be once its networks and ports are allocated. Omits new encrypted networks whose encryption method is not
    * yet decided.
    */
-  private static Task connected(Task plain, ServiceSpec spec, StoreView view) {
+  static Task connected(Task plain, ServiceSpec spec, StoreView view) {
     List<PortConfig> ports = spec.getEndpoint().getPortsList();
     List<NetworkAttachmentConfig> requested = NetworkTraits.requestedBy(spec);
     Stream<Network> ingress = ports.stream().noneMatch(port -> port.getPublishMode() == PublishMode.INGRESS)

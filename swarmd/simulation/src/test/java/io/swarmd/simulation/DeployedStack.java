@@ -56,6 +56,8 @@ final class DeployedStack {
 
   enum Program {
     GOOD, SLOW, CRASHES, CRASHES_SOON, CRASHES_LATE, WRONG_PORT, ERRORS, WORKER, JOB, LONG_JOB, FAILING_JOB,
+    /** The first three tasks of the stack exit with 0. */
+    EXITS_AT_FIRST,
     /** Responds with 400. */
     WRONG_HOST,
     /** Responds with 503 for 30 s. */
@@ -108,6 +110,7 @@ final class DeployedStack {
   private Set<String> runningJobs = Set.of();
   private Optional<Task> pooled = Optional.empty();
   private int submissions;
+  private int earlyExits;
 
   DeployedStack(long seed, int managers) {
     swarm = new OutageCluster(seed, managers, 1);
@@ -115,6 +118,9 @@ final class DeployedStack {
     swarm.cluster.workers().forEach(worker -> worker.machine().exitWhen(task -> {
       started.add(task);
       startTimes.put(task.getId(), swarm.environment.now());
+      if (task.getSpec().getContainer().getImage().endsWith(Program.EXITS_AT_FIRST.name()) && earlyExits++ < 3) {
+        return Program.JOB.exit();
+      }
       return Optional.of(task).filter(_ -> Stack.of(task.getServiceAnnotations()).equals(NAME))
           .flatMap(_ -> Program.of(task.getSpec()).exit());
     }));
@@ -188,7 +194,7 @@ final class DeployedStack {
     switch (key) {
       case "web" -> labels.putLabels(Route.LABEL, "shop.test:" + PORT + " plain");
       case "db" -> spec.getTaskBuilder().getContainerBuilder().addMountsBuilder().setType(Mount.Type.BIND).setSource("/srv/db")
-          .setTarget("/var/lib/postgresql/data");
+          .setTarget("/var/lib/mysql");
       case "migrate" -> spec.setReplicatedJob(ReplicatedJob.newBuilder().setMaxConcurrent(1).setTotalCompletions(1))
           .getTaskBuilder().getRestartBuilder().setCondition(RestartPolicy.RestartCondition.NONE);
       default -> { }

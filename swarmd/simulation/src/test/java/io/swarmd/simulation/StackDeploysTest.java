@@ -224,11 +224,15 @@ class StackDeploysTest {
   }
 
   @Test
-  void existingStackIsVerifiedOnlyAfterItOptsIn() {
+  void existingStackIsVerifiedUnlessItOptsOut() {
     shop.swarm.create("shop_web", spec -> spec.clear().mergeFrom(web(1, Program.GOOD).build()));
     shop.advance(15);
+    shop.outages.clear();
 
-    assertThat(shop.submit(shop.request(web(2, Program.CRASHES))).getSuggestsVerify()).isTrue();
+    assertThat(shop.deploy(web(2, Program.CRASHES)).getRestored()).isTrue();
+    assertThat(shop.outages).isEmpty();
+
+    shop.submit(shop.request(web(2, Program.CRASHES)).setVerify(BoolValue.of(false)));
     assertThat(shop.outcome().getRestored()).isFalse();
     assertThat(shop.deploy(web(3, Program.CRASHES_SOON)).getState()).isEqualTo(State.FAILED);
     shop.rollBack(0);
@@ -236,6 +240,43 @@ class StackDeploysTest {
 
     shop.submit(shop.request(web(1, Program.GOOD)).setVerify(BoolValue.of(true)));
     assertThat(shop.deploy(web(4, Program.CRASHES)).getRestored()).isTrue();
+  }
+
+  @Test
+  void exitsBeforeADeployDoNotFailIt() {
+    ServiceSpec.Builder supervised = shop.spec("git", 1, Program.EXITS_AT_FIRST);
+    assertThat(shop.deploy(supervised, web(1, Program.GOOD)).getFailure().getMessage()).contains("does not stay up");
+    shop.await(() -> shop.running().contains("git:1"));
+
+    assertThat(shop.deploy(supervised, web(2, Program.GOOD)).getGood()).isTrue();
+  }
+
+  private ServiceSpec.Builder postgres(int version, Program program) {
+    ServiceSpec.Builder spec = shop.spec("db", version, program);
+    spec.getTaskBuilder().getContainerBuilder().setImage("app/postgres:" + version + "-" + program).getMountsBuilder(0)
+        .setTarget("/var/lib/postgresql/data");
+    return spec;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void failedPostgresUpgradeReturnsToTheOldServer(boolean verify) {
+    given(postgres(17, Program.GOOD));
+
+    shop.submit(shop.request(postgres(18, Program.CRASHES)).setVerify(BoolValue.of(verify)));
+
+    assertThat(shop.outcome().getRestored()).isEqualTo(verify);
+    assertThat(shop.rollBack(0).getGood()).isTrue();
+    assertThat(shop.running()).containsExactly("db/postgres:17");
+  }
+
+  @Test
+  void rollbackFailsWhileADatabaseThatItKeepsIsDown() {
+    given(shop.spec("db", 1, Program.GOOD));
+
+    assertThat(shop.deploy(shop.spec("db", 2, Program.CRASHES)).getNotesList())
+        .contains("service shop_db still has the version that failed, and may be down");
+    assertThat(shop.rollBack(0).getFailure().getService()).isEqualTo("shop_db");
   }
 
   @Test

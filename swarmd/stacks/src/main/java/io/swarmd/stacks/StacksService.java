@@ -96,7 +96,7 @@ public final class StacksService extends StacksGrpc.StacksImplBase {
   @Override
   public void rollBackStack(RollBackStackRequest request, StreamObserver<ApplyStackResponse> observer) {
     submit(observer, request.getStack(), request.getOptions(),
-        stack -> Target.ofRollback(request.getRevision(), existing(stack)));
+        stack -> Target.ofRollback(request.getRevision(), existing(stack), manager.environment().now()));
   }
 
   private void submit(StreamObserver<ApplyStackResponse> observer, String name, DeployOptions options,

@@ -16,11 +16,14 @@ import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.model.text.VisibleText;
+import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.UpdateOutcome;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The progress of a service at one moment, computed from the managers' data. Pure.
@@ -40,13 +43,14 @@ public record ServiceProgress(boolean job, long done, long desired, boolean reac
    * @param requested the service as it was when the user changed it
    * @param current its tasks with the current spec
    * @param waiting why a task is pending, if managers know
+   * @param since when the wait began; tasks that exited earlier say nothing about the service now
    */
   public static ServiceProgress of(Service requested, Service service, ServiceStatus status, List<Task> current,
-      Function<Task, Optional<WaitingTask>> waiting) {
+      Function<Task, Optional<WaitingTask>> waiting, Instant since) {
     String obstacle = current.isEmpty() && service.getSpec().hasGlobal()
         ? "no node can run a task yet" : obstacle(current, waiting);
     return service.hasJobStatus() ? ofJob(service, status, current, obstacle)
-        : ofService(requested, service, status, current, obstacle, waiting);
+        : ofService(requested, service, status, current, obstacle, waiting, since);
   }
 
   /**
@@ -118,7 +122,7 @@ public record ServiceProgress(boolean job, long done, long desired, boolean reac
   }
 
   private static ServiceProgress ofService(Service requested, Service service, ServiceStatus status, List<Task> current,
-      String obstacle, Function<Task, Optional<WaitingTask>> waiting) {
+      String obstacle, Function<Task, Optional<WaitingTask>> waiting, Instant since) {
     long running = current.stream()
         .filter(task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING).count();
     long desired = status.getDesiredTasks();
@@ -132,8 +136,8 @@ public record ServiceProgress(boolean job, long done, long desired, boolean reac
     String cause = failing.isEmpty() ? "" : obstacle(failing, waiting);
     Optional<String> permanentFailure =
         stopped(requested, service).map(why -> why + (contains(why, cause) ? "" : " (" + cause + ")"))
-            .or(() -> replacing(update) ? Optional.empty() : ended(service, current)).or(() -> exitsRepeatedly(service, current))
-            .or(() -> notHealthy(service, current));
+            .or(() -> replacing(update) ? Optional.empty() : ended(service, current))
+            .or(() -> exitsRepeatedly(service, current, since)).or(() -> notHealthy(service, current));
     return new ServiceProgress(false, running + ended, desired, reached, update, obstacle, permanentFailure);
   }
 
@@ -165,10 +169,11 @@ public record ServiceProgress(boolean job, long done, long desired, boolean reac
   }
 
   /** Reports tasks that exit each time they start: the user would otherwise see no error, and wait forever. */
-  private static Optional<String> exitsRepeatedly(Service service, List<Task> current) {
+  private static Optional<String> exitsRepeatedly(Service service, List<Task> current, Instant since) {
+    Predicate<Task> hasExited = task -> TaskStates.completed(task) && !Completion.isFinal(task)
+        && !WireTime.instant(task.getStatus().getAppliedAt()).isBefore(since);
     return SlotTasks.of(service, current).stream()
-        .filter(place -> place.stream().filter(task -> TaskStates.completed(task) && !Completion.isFinal(task)).count()
-            >= EXIT_THRESHOLD).findFirst()
+        .filter(place -> place.stream().filter(hasExited).count() >= EXIT_THRESHOLD).findFirst()
         .map(_ -> "service " + service.getSpec().getAnnotations().getName() + " does not stay up: its task ended "
             + EXIT_THRESHOLD
             + " times without an error and keeps restarting; to run it once, disable restarts (restart: \"no\" in a Compose "

@@ -53,11 +53,12 @@ public final class RevisionText {
     return (wroteNothing(failed) ? "kept revision " : "restored revision ") + failed.getBase();
   }
 
-  /** Images, and the routes of services that keep their tasks, are checked first. Later checks of ports name their task. */
+  /** Images, nodes, and the routes of services that keep their tasks are checked first. Later checks of ports name their task. */
   private static boolean wroteNothing(StackRevision failed) {
     DeployFailure failure = failed.getFailure();
     boolean isBrokenRoute = failure.getDeclaredPort() != 0 && failure.getTaskId().isEmpty();
-    return isBrokenRoute || failure.getReason() == DeployFailure.Reason.IMAGE_MISSING;
+    return isBrokenRoute || failure.getReason() == DeployFailure.Reason.IMAGE_MISSING
+        || failure.getReason() == DeployFailure.Reason.CANNOT_RUN;
   }
 
   /** Empty unless a verified deploy cannot keep the old tasks of this service serving. */
@@ -88,7 +89,8 @@ public final class RevisionText {
           : " ran next to the old one for up to " + between(step.getStartedAt(), failure) + ", without traffic."));
     }
     return Optional.of("Service " + step.getName() + " was down or ran the new version for "
-        + between(step.getStartedAt(), failed.getRestored() ? failed.getEndedAt() : failure) + ".");
+        + (failed.getRestored() ? between(step.getStartedAt(), failed.getEndedAt()) + "."
+            : between(step.getStartedAt(), failure) + " before the deploy failed."));
   }
 
   private static String between(Timestamp start, Timestamp end) {

@@ -12,6 +12,7 @@ import io.swarmd.model.time.WireTime;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The resource with a stack's history. Specs may hold passwords, so each revision has them in an internal secret. Pure. */
 public final class StackRecord {
@@ -39,6 +40,11 @@ public final class StackRecord {
         () -> InternalResources.read(Optional.of(resource), StackHistory.getDefaultInstance()));
   }
 
+  /** Whether the stack has not opted out of verification. */
+  public static boolean isVerified(StackHistory history) {
+    return !history.hasVerify() || history.getVerify().getValue();
+  }
+
   public static boolean isActive(StackRevision revision) {
     return switch (revision.getState()) {
       case APPLYING, WATCHING, RESTORING -> true;
@@ -64,6 +70,13 @@ public final class StackRecord {
 
   public static Optional<DeployStep> step(StackRevision revision, String service) {
     return revision.getStepsList().stream().filter(step -> step.getName().equals(service)).findFirst();
+  }
+
+  /** The ids of the secrets and configs that the active revision may still write, also to undo itself. */
+  public static List<String> filesInProgress(StackHistory history) {
+    return active(history).stream()
+        .flatMap(revision -> Stream.concat(Stream.of(revision), find(history, revision.getBase()).stream()))
+        .flatMap(revision -> revision.getFilesList().stream()).toList();
   }
 
   /** The ids of the secrets and configs that kept revisions refer to. */

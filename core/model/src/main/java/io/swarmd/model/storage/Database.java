@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -18,9 +19,11 @@ import java.util.stream.Stream;
  * must not share files: PostgreSQL's lock file holds a process ID, which means nothing in another container. Pure.
  */
 final class Database {
-  private static final Set<String> IMAGES = Set.of("postgres", "postgresql", "postgis", "timescaledb", "timescaledb-ha",
-      "pgvector", "pgautoupgrade", "mysql", "mysql-server", "mariadb", "percona", "percona-server", "mongo", "mongodb", "redis",
-      "redis-stack", "redis-stack-server", "valkey");
+  private static final Set<String> POSTGRES_IMAGES =
+      Set.of("postgres", "postgresql", "postgis", "timescaledb", "timescaledb-ha", "pgvector", "pgautoupgrade");
+  private static final Set<String> IMAGES = Stream.concat(POSTGRES_IMAGES.stream(), Stream.of("mysql", "mysql-server", "mariadb",
+      "percona", "percona-server", "mongo", "mongodb", "redis", "redis-stack", "redis-stack-server", "valkey"))
+      .collect(Collectors.toUnmodifiableSet());
   /** These lock their files properly, but may convert them at an upgrade too. */
   private static final Set<String> OTHER_IMAGES = Set.of("elasticsearch", "opensearch", "clickhouse", "clickhouse-server",
       "influxdb", "cassandra", "scylla", "couchdb", "neo4j", "etcd", "cockroach", "rabbitmq", "kafka", "meilisearch", "qdrant");
@@ -85,6 +88,16 @@ final class Database {
   /** False for a backup tool that mounts a server's files. */
   boolean isServer() {
     return runsServer || hasDatabaseName;
+  }
+
+  boolean hasPostgresImage() {
+    return POSTGRES_IMAGES.contains(baseName(ImageName.of(container.getImage()).path()));
+  }
+
+  /** An image that is built from PostgreSQL's shows it only by its data directory. */
+  boolean isPostgres() {
+    return hasPostgresImage()
+        || container.getMountsList().stream().anyMatch(mount -> isStandard(mount) && mount.getTarget().contains("/postgres"));
   }
 
   boolean isAnyServer() {

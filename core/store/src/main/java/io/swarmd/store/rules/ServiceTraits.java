@@ -11,6 +11,7 @@ import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.service.Stack;
+import io.swarmd.model.stack.StackRecord;
 import io.swarmd.model.sticky.MountKind;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeNames;
@@ -67,7 +68,7 @@ public record ServiceTraits(Service service, StoreView view) {
   public boolean isVerified() {
     String stack = Stack.of(spec().getAnnotations());
     return !stack.isEmpty() && ownUpdateRules().isEmpty()
-        && StoredStacks.history(view, stack).filter(history -> history.getVerify().getValue()).isPresent();
+        && StoredStacks.history(view, stack).filter(StackRecord::isVerified).isPresent();
   }
 
   /** Empty if the service leaves the order to the deploy. */

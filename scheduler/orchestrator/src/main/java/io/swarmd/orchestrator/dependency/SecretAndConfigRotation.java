@@ -30,6 +30,7 @@ import io.swarmd.store.access.VisibleObjects;
 import io.swarmd.store.control.Reconciler;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -182,8 +183,12 @@ public final class SecretAndConfigRotation extends Reconciler<SecretAndConfigRot
   }
 
   private static boolean isOfVersion(String id, Message former, StoreView view) {
-    return (!(former instanceof Secret secret) || ServiceHistory.isRestoredByRollback(secret))
-        && !view.find(Index.HISTORY_BY_DEPENDENCY, id).isEmpty();
+    Collection<Resource> histories = view.find(Index.HISTORY_BY_DEPENDENCY, id);
+    if (former instanceof Secret secret && !ServiceHistory.isRestoredByRollback(secret)) {
+      return histories.stream().flatMap(history -> StackRecord.of(history).stream())
+          .anyMatch(stack -> StackRecord.filesInProgress(stack).contains(id));
+    }
+    return !histories.isEmpty();
   }
 
   /** What differs between secrets and configs. */

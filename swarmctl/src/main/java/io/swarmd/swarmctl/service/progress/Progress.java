@@ -78,6 +78,8 @@ public final class Progress {
   private final Deadline deadline;
   private final boolean listsTasks;
   private final MonitorPeriod monitor;
+  /** By the leader's clock. */
+  private final Instant began;
   /** The ids of the failed tasks that polls have seen; empty before the first poll. */
   private Optional<Set<String>> failedIds = Optional.empty();
   /** The error of a task that has failed since the poll before the last. */
@@ -94,6 +96,7 @@ public final class Progress {
   /** @param listsTasks whether the display gets a line for each task */
   Progress(Invocation in, Service asked, Instant leaderTime, Display display, boolean listsTasks) {
     this.monitor = new MonitorPeriod(asked, leaderTime, in.nanos());
+    this.began = leaderTime;
     this.listsTasks = listsTasks;
     this.in = in;
     this.asked = asked;
@@ -119,9 +122,9 @@ public final class Progress {
         "No longer waiting: " + kind + " " + name + " is still being updated; see '" + kind + " ps " + name + "'");
   }
 
-  public static boolean isWanted(Invocation in) {
+  private static boolean isWanted(Invocation in) {
     boolean detached = in.given(DETACH.name()) ? in.on(DETACH.name()) : !in.given(TIMEOUT.name());
-    return !detached || in.on(WAIT.name()) || RevisionProgress.waitsUntilStable(in);
+    return !detached || in.on(WAIT.name());
   }
 
   static Display display(Invocation in) {
@@ -252,7 +255,7 @@ public final class Progress {
         .filter(task -> !stored.getRollout().getOfDeploy() || SlotVersions.isNewest(stored, Slot.of(task), task.getTaskSet()))
         .toList();
     reasons.ask(current);
-    ServiceProgress standing = ServiceProgress.of(asked, service, status, current, reasons::of);
+    ServiceProgress standing = ServiceProgress.of(asked, service, status, current, reasons::of, began);
     lastLine = standing.summary();
     count = standing.done();
     troubled = ServiceProgress.isStuck(service, current);

@@ -215,7 +215,7 @@ class ServiceAdviceTest extends AdvisedSwarm {
     for (String tag : List.of("1", "bad")) {
       Path file =
           Files.writeString(directory.resolve("compose.yaml"), "services: {web: {image: 'registry.example/app:" + tag + "'}}");
-      swarmctl("stack deploy --resolve-image never " + flags + "-c " + file + " blog");
+      swarmctl("stack deploy -d --resolve-image never " + flags + "-c " + file + " blog");
       advance(60);
     }
   }

@@ -10,6 +10,7 @@ import io.swarmd.api.v1.StackRevision.State;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.stacks.revision.CurrentSecrets;
 import io.swarmd.stacks.revision.ServiceWriter;
 import io.swarmd.stacks.revision.Specs;
 import io.swarmd.stacks.revision.StackEditor;
@@ -79,9 +80,10 @@ final class DecisionWriter {
   /** Otherwise a second rollback would return to the version that this one has left. */
   private void markBaseAsBad() {
     Map<String, ServiceSpec> left = editor.view().specs(revision.getBase());
-    if (!Specs.isSameStack(left, editor.view().currentSpecs())) {
+    CurrentSecrets secrets = new CurrentSecrets(editor.view());
+    if (!secrets.isSameStack(left, editor.view().currentSpecs())) {
       editor.history().getRevisionsBuilderList().stream()
-          .filter(other -> Specs.isSameStack(editor.view().specs(other.getNumber()), left))
+          .filter(other -> secrets.isSameStack(editor.view().specs(other.getNumber()), left))
           .filter(StackRevision.Builder::getGood).forEach(other -> other.clearGood().setRolledBackBy(number));
     }
   }

@@ -44,7 +44,7 @@ final class Restoring implements Phase {
 
   @Override
   public Optional<Decision> next(StackView stack, StackRevision revision, Instant now) {
-    EarlierStack base = EarlierStack.of(stack.specs(revision.getBase()), stack.currentSpecs());
+    EarlierStack base = EarlierStack.of(stack.specs(revision.getBase()), stack.currentSpecs(), name -> works(revision, name));
     // New services first, as they may have the ports or volumes of pruned ones.
     List<DeployStep> steps = revision.getStepsList().reversed().stream()
         .filter(step -> step.getProgress() != Progress.OVERRIDDEN && !base.untouched().contains(step.getName()))
@@ -67,10 +67,22 @@ final class Restoring implements Phase {
     }
     List<String> notes = new ArrayList<>(restores(revision) ? base.notes() : List.of());
     notes.addAll(rejections.values());
+    if (restores(revision) && staysBroken(stack, revision.getFailure().getService(), base)) {
+      notes.add("service " + revision.getFailure().getService() + " still has the version that failed, and may be down");
+    }
     starting.ifPresent(name -> notes.add("service " + name + " has its old version again, but does not run yet"));
     boolean isRestored = revision.getBase() != 0 && notes.isEmpty() && restores(revision)
         && Specs.isSameStack(stack.specs(revision.getBase()), stack.currentSpecs());
     return Optional.of(new Decision.EndFailed(isRestored, notes));
+  }
+
+  private static boolean works(StackRevision failed, String service) {
+    return !service.equals(failed.getFailure().getService())
+        && StackRecord.step(failed, service).filter(step -> step.getProgress() == Progress.DONE).isPresent();
+  }
+
+  private static boolean staysBroken(StackView stack, String cause, EarlierStack base) {
+    return base.untouched().contains(cause) && !Specs.isJob(stack.currentSpecs().get(cause));
   }
 
   private static boolean isStarting(StackView stack, DeployStep step, EarlierStack base) {

@@ -17,6 +17,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.access.StoredPolicy;
 import io.swarmd.store.image.ImageLookup;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -71,16 +72,16 @@ public record Deployment(Parts parts, DeployStackRequest request, Optional<User>
       if (outcome != Outcome.ACCEPTED || request.getSkipImages() || request.getApply().getOptions().getDryRun()) {
         return CompletableFuture.completedFuture(draft.response(outcome));
       }
-      return commit(copy).thenApplyAsync(_ -> {
+      return commit(draft.transactions()).thenApplyAsync(_ -> {
         parts.uploads().remove(stack(), data.digests());
         return draft.response(outcome);
       }, parts.manager().workers());
     });
   }
 
-  private CompletableFuture<?> commit(DryRun copy) {
+  private CompletableFuture<?> commit(List<Consumer<Transaction>> transactions) {
     CompletableFuture<?> committed = CompletableFuture.completedFuture(null);
-    for (Consumer<Transaction> transaction : copy.transactions()) {
+    for (Consumer<Transaction> transaction : transactions) {
       committed = committed.thenCompose(_ -> committer.apply(transaction));
     }
     return committed;

@@ -30,11 +30,14 @@ import io.swarmd.stacks.revision.Specs;
 import io.swarmd.stacks.revision.StackView;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.Transaction;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Writes one deploy to a copy of the state, and collects the response: first the objects, then the homes, then the revision.
@@ -50,6 +53,8 @@ final class Draft {
   private final DeployStackRequest request;
   private final Planner planner;
   private final DryRun copy;
+  /** Gets only the revision, of a deploy that is known to fail. */
+  private final DryRun withoutObjects;
   private final Rights rights;
   private final StackView before;
   private final DeployStackResponse.Builder response = DeployStackResponse.newBuilder();
@@ -64,6 +69,7 @@ final class Draft {
     this.request = data.completeRequest();
     this.planner = planner;
     this.copy = copy;
+    this.withoutObjects = copy.fork();
     this.rights = rights;
     this.before = stackOn(copy);
   }
@@ -96,7 +102,13 @@ final class Draft {
     if (request.getSkipImages()) {
       return completedFuture(Outcome.ACCEPTED);
     }
-    return writeRevision(mounts.services()).thenApply(_ -> {
+    return writeRevision(mounts.services()).thenApply(revision -> {
+      if (applied.getRevision().hasFailure() && !request.getApply().getOptions().getDryRun()) {
+        // The failed revision is recorded, so that "stack deploy || stack rollback" goes no further back.
+        var _ = withoutObjects.write(revision);
+        response.clearObjects();
+        return Outcome.ACCEPTED;
+      }
       response.addAllUnusedFiles(new UnusedFiles(environment(), copy, before.name()).remove());
       if (request.getApply().getOptions().getDryRun()) {
         return describeDryRun(trial, homes);
@@ -104,6 +116,11 @@ final class Draft {
       response.addAllHomes(homes.keptLines(created));
       return Outcome.ACCEPTED;
     });
+  }
+
+  /** What to commit, once {@link #write} has accepted the deploy. */
+  List<Consumer<Transaction>> transactions() {
+    return (applied.getRevision().hasFailure() ? withoutObjects : copy).transactions();
   }
 
   DeployStackResponse response(Outcome outcome) {
@@ -147,7 +164,8 @@ final class Draft {
     return homes;
   }
 
-  private CompletableFuture<?> writeRevision(List<ServiceSpec> services) {
+  /** Returns the write, which the copy has had. */
+  private CompletableFuture<Function<Transaction, ?>> writeRevision(List<ServiceSpec> services) {
     ApplyStackRequest.Builder apply = request.getApply().toBuilder();
     for (int at = 0; at < services.size(); at++) {
       ServiceSpec.Builder spec = withIds(DeployRequests.withPlaceholder(services.get(at))).toBuilder();
@@ -157,10 +175,14 @@ final class Draft {
       apply.getServicesBuilder(at).setSpec(spec);
     }
     return planner.plan(stackOn(copy), stack -> Target.ofDeploy(apply.build(), stack), parts.manager().workers())
-        .thenApply(revision -> copy.write(tx -> {
-          applied = revision.apply(tx);
-          return applied;
-        }));
+        .thenApply(revision -> {
+          Function<Transaction, ?> write = tx -> {
+            applied = revision.apply(tx);
+            return applied;
+          };
+          var _ = copy.write(write);
+          return write;
+        });
   }
 
   private ServiceSpec withIds(ServiceSpec spec) {

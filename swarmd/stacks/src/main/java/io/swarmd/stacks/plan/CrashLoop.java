@@ -15,8 +15,12 @@ final class CrashLoop {
 
   private CrashLoop() {}
 
+  static boolean staysUp(ServiceTasks tasks, Instant now) {
+    return tasks.isConverged() && !isBetweenCrashes(tasks, now);
+  }
+
   /** Whether its tasks have recently failed soon after their start, and a replacement has yet to show that it stays up. */
-  static boolean isBetweenCrashes(ServiceTasks tasks, Instant now) {
+  private static boolean isBetweenCrashes(ServiceTasks tasks, Instant now) {
     if (!tasks.keepsFailingSince(now.minus(RECENT))) {
       return false;
     }

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.BoolValue;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Task;
 import io.swarmd.api.v1.ApplyStackResponse;
 import io.swarmd.api.v1.DeployFailure;
 import io.swarmd.api.v1.DeployFailure.Reason;
@@ -32,6 +33,7 @@ import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.SpecChange;
 import io.swarmd.proto.CallingUser;
+import io.swarmd.scheduler.waiting.LastingObstacle;
 import io.swarmd.stacks.revision.ServiceTasks;
 import io.swarmd.stacks.revision.ServiceWriter;
 import io.swarmd.stacks.revision.Specs;
@@ -50,6 +52,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -69,7 +72,7 @@ final class DeployPlan {
   /** The stack once the deploy in progress has ended. */
   private final StackView before;
   private final StackRevision superseded;
-  private final Optional<Boolean> verify;
+  private final boolean verify;
   private final RevisionContent.Builder content;
   private final StackRevision.Builder revision = StackRevision.newBuilder();
   private final Map<String, DeployStep.Builder> steps = new LinkedHashMap<>();
@@ -87,7 +90,7 @@ final class DeployPlan {
     this.content = author.toBuilder();
     this.superseded = stored.newest().filter(newest -> newest.getState() == State.APPLYING)
         .orElse(StackRevision.getDefaultInstance());
-    this.verify = target.verify().or(this::verifiesByDefault);
+    this.verify = target.verify().orElse(StackRecord.isVerified(stored.history()));
     this.copy = new DryRun(parts.environment(), stored.store(), CallingUser.UNKNOWN, Rights.EVERYTHING);
     copy.write(tx -> {
       StackEditor stack = editor(tx);
@@ -95,7 +98,7 @@ final class DeployPlan {
       return stack.save();
     });
     this.before = new StackView(copy.unfiltered(), stored.name());
-    revision.setVerified(verify.orElse(false) && !options.getUnverified())
+    revision.setVerified(verify && !options.getUnverified())
         .setRollbackTo(target.rollbackTo()).addAllNotes(target.notes()).setAcceptsChanges(options.getAcceptChanges())
         .setAuthor(author.getAuthor().hasUser() ? author.getAuthor().getUser().getName() : "root");
     addRemovals();
@@ -104,13 +107,6 @@ final class DeployPlan {
     RevisionSize.check(stored);
     RevisionSize.check(new StackView(copy.unfiltered(), stored.name()));
     methods = new UpdateMethods(before, new StackView(copy.unfiltered(), stored.name()), after, steps);
-  }
-
-  private Optional<Boolean> verifiesByDefault() {
-    if (stored.history().hasVerify()) {
-      return Optional.of(stored.history().getVerify().getValue());
-    }
-    return stored.services().isEmpty() ? Optional.of(true) : Optional.empty();
   }
 
   private StackEditor editor(Transaction tx) {
@@ -139,9 +135,8 @@ final class DeployPlan {
     DeployStep.Builder step = DeployStep.newBuilder().setName(name);
     before.service(name).ifPresent(service -> {
       ServiceTasks tasks = new ServiceTasks(service, before.store());
-      boolean wasRunning = tasks.isConverged() && !CrashLoop.isBetweenCrashes(tasks, parts.environment().now());
-      step.setServiceId(service.getId()).setWasRunning(wasRunning).setWasPaused(tasks.isPaused())
-          .setReplicas(service.getSpec().getReplicated().getReplicas());
+      step.setServiceId(service.getId()).setWasRunning(CrashLoop.staysUp(tasks, parts.environment().now()))
+          .setWasPaused(tasks.isPaused()).setReplicas(service.getSpec().getReplicated().getReplicas());
     });
     steps.put(name, step);
     return step;
@@ -191,7 +186,8 @@ final class DeployPlan {
         .thenApplyAsync(_ -> {
           methods.choose(Expectation.Tolerance.of(revision));
           revision.addAllUnlistedEntries(methods.unlistedEntries());
-          failures.stream().flatMap(failure -> failure.join().stream()).findFirst().ifPresent(revision::setFailure);
+          failures.stream().flatMap(failure -> failure.join().stream()).findFirst().or(this::lastingObstacle)
+              .ifPresent(revision::setFailure);
           if (!target.isRollback() && !before.services().isEmpty()) {
             Stages.assign(Maps.transformValues(after, Service::getSpec), before.currentSpecs(), steps);
           }
@@ -202,6 +198,20 @@ final class DeployPlan {
   private Stream<CompletableFuture<Optional<DeployFailure>>> brokenRoutes() {
     boolean isStrict = revision.getVerified() && Expectation.Tolerance.of(revision) == Expectation.Tolerance.NONE;
     return isStrict ? after.keySet().stream().map(name -> methods.brokenRoute(name, parts.baselines())) : Stream.empty();
+  }
+
+  /** Where nothing runs yet, tasks wait for a node instead. */
+  private Optional<DeployFailure> lastingObstacle() {
+    if (before.services().isEmpty()) {
+      return Optional.empty();
+    }
+    Set<String> changed = steps.values().stream().filter(step -> step.getAction() != Action.KEEP)
+        .map(DeployStep.Builder::getName).collect(Collectors.toSet());
+    Predicate<Task> stays = task -> !changed.contains(task.getServiceAnnotations().getName());
+    return after.keySet().stream().filter(name -> changed.contains(name) && VolumeWriter.isActive(after.get(name).getSpec()))
+        .flatMap(name -> LastingObstacle.of(after.get(name), copy.unfiltered(), stays).stream()
+            .map(obstacle -> DeployFailure.newBuilder().setReason(Reason.CANNOT_RUN).setService(name)
+                .setMessage("service " + name + " cannot run: " + obstacle).build())).findFirst();
   }
 
   /** Where nothing runs yet, tasks wait for their image instead. */
@@ -232,7 +242,7 @@ final class DeployPlan {
     boolean isSettled = stored.newest().filter(newest -> newest.getGood() || newest.getState() == State.WATCHING).isPresent();
     boolean isApplied = superseded.getNumber() != 0 && stored.currentSpecs().equals(before.currentSpecs())
         && superseded.getStepsList().stream().noneMatch(step -> step.getProgress() == Progress.PENDING);
-    return (isSettled || isApplied) && verify.equals(verifiesByDefault())
+    return (isSettled || isApplied) && verify == StackRecord.isVerified(stored.history())
         && steps.values().stream().allMatch(step -> step.getAction() == Action.KEEP);
   }
 
@@ -244,7 +254,7 @@ final class DeployPlan {
   ApplyStackResponse submit(Transaction tx, DeployOptions options) {
     StackEditor stack = editor(tx);
     long base = Succession.prepare(stack, target);
-    verify.ifPresent(isOn -> stack.history().setVerify(BoolValue.of(isOn)));
+    stack.history().setVerify(BoolValue.of(verify));
     // The plan's own version may be that of a copy.
     steps.values().stream().filter(step -> step.getAction() == Action.KEEP).forEach(step -> step.setWrittenAt(tx.version()));
     List<DeployStep> all = withSupersededSteps();
@@ -317,6 +327,6 @@ final class DeployPlan {
     steps.values().forEach(planned::addSteps);
     return ApplyStackResponse.newBuilder().setRevision(planned).addAllWarnings(warnings)
         .addAllNeededFiles(stored.fileNames(history)).setAt(WireTime.timestamp(parts.environment().now()))
-        .setSuggestsVerify(verify.isEmpty() && methods.verifiesAny()).setUnchanged(changesNothing()).build();
+        .setUnchanged(changesNothing()).build();
   }
 }

@@ -1,7 +1,6 @@
 package io.swarmd.stacks.plan;
 
 import io.swarmd.api.Annotations;
-import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.ApplyStackRequest;
 import io.swarmd.api.v1.DeployStep;
@@ -11,11 +10,11 @@ import io.swarmd.api.v1.RevisionService;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.api.v1.StackRevision.State;
 import io.swarmd.controlapi.call.Refusal;
-import io.swarmd.controlapi.service.Versions;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.stack.StackRecord;
 import io.swarmd.model.time.WireTime;
+import io.swarmd.stacks.revision.CurrentSecrets;
 import io.swarmd.stacks.revision.EarlierStack;
 import io.swarmd.stacks.revision.ServiceTasks;
 import io.swarmd.stacks.revision.Specs;
@@ -24,8 +23,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -67,24 +68,25 @@ public record Target(List<RevisionService> services, Predicate<String> prunes, l
   }
 
   /** @param requested 0 for the last good revision */
-  public static Target ofRollback(long requested, StackView stack) {
+  public static Target ofRollback(long requested, StackView stack, Instant now) {
     long number = requested == 0 ? lastGood(stack) : kept(requested, stack);
-    EarlierStack earlier = EarlierStack.of(stack.specs(number), stack.currentSpecs());
-    List<RevisionService> services = earlier.specs().values().stream()
-        .map(spec -> RevisionService.newBuilder().setSpec(renewed(spec, stack)).build()).toList();
+    Map<String, ServiceSpec> current = stack.currentSpecs();
+    EarlierStack earlier = EarlierStack.of(stack.specs(number), current,
+        name -> CrashLoop.staysUp(new ServiceTasks(stack.service(name).orElseThrow(), stack.store()), now));
+    CurrentSecrets secrets = new CurrentSecrets(stack);
+    // Replicas and logins stay as they are.
+    Stream<ServiceSpec> reverted = earlier.specs().values().stream().map(secrets::keepIn)
+        .map(spec -> ServiceHistory.rollbackSpec(current.getOrDefault(Specs.name(spec), spec), spec));
+    // They are listed unchanged, so that the rollback fails while one is down.
+    Stream<ServiceSpec> databases = earlier.untouched().stream().map(current::get).filter(spec -> !Specs.isJob(spec));
+    List<RevisionService> services =
+        Stream.concat(reverted, databases).map(spec -> RevisionService.newBuilder().setSpec(spec).build()).toList();
     List<String> notes = new ArrayList<>(earlier.notes());
+    earlier.specs().values().stream().flatMap(spec -> secrets.replacedSince(spec).stream()).distinct()
+        .forEach(name -> notes.add("secret " + name + " keeps its current data"));
     StackRecord.find(stack.history(), number).filter(revision -> revision.getState() == State.FAILED)
         .ifPresent(_ -> notes.add("revision " + number + " failed when it was deployed"));
     return new Target(services, name -> !earlier.untouched().contains(name), number, Optional.empty(), notes);
-  }
-
-  /** Replicas, logins and replaced passwords stay as they are. */
-  private static ServiceSpec renewed(ServiceSpec earlier, StackView stack) {
-    Optional<Service> current = stack.service(Specs.name(earlier));
-    ServiceSpec.Builder spec =
-        current.map(service -> ServiceHistory.rollbackSpec(service.getSpec(), earlier)).orElse(earlier).toBuilder();
-    Versions.renew(spec.getTaskBuilder().getContainerBuilder(), current.orElse(Service.getDefaultInstance()), stack.store());
-    return spec.build();
   }
 
   public static long kept(long number, StackView stack) {
@@ -111,9 +113,12 @@ public record Target(List<RevisionService> services, Predicate<String> prunes, l
       return newest.getBase();
     }
     boolean undoesNewest = !newest.getGood() && !(isRollback && newest.getState() == State.WATCHING);
+    // A rollback has kept the secrets, so the revision that it has returned to may still differ in those.
+    BiPredicate<Map<String, ServiceSpec>, Map<String, ServiceSpec>> isSame =
+        isRollback ? new CurrentSecrets(stack)::isSameStack : Specs::isSameStack;
     return stack.history().getRevisionsList().reversed().stream().filter(revision -> revision.getGood() && revision.getKept())
         .filter(revision -> !crashedUnwatched(revision, stack)).map(StackRevision::getNumber)
-        .filter(number -> undoesNewest || !Specs.isSameStack(stack.specs(number), stack.currentSpecs())).findFirst()
+        .filter(number -> undoesNewest || !isSame.test(stack.specs(number), stack.currentSpecs())).findFirst()
         .orElseThrow(() -> Refusal.failedPrecondition(
             "stack " + stack.name() + " has no earlier good revision: see 'swarmctl stack history " + stack.name() + "'"));
   }

@@ -53,8 +53,7 @@ final class UpdateMethods {
     this.steps = steps;
   }
 
-  /** Whether a verified deploy would verify any service. */
-  boolean verifiesAny() {
+  private boolean verifiesAny() {
     return services.keySet().stream().anyMatch(name -> needsVerification(name) && reasonNotVerified(name).isEmpty());
   }
 

@@ -18,7 +18,8 @@ import java.util.function.Predicate;
  */
 public record EarlierStack(Map<String, ServiceSpec> specs, Set<String> untouched, List<String> notes) {
 
-  public static EarlierStack of(Map<String, ServiceSpec> earlier, Map<String, ServiceSpec> current) {
+  /** @param works takes the name of a current service, and says whether its version has been seen to run */
+  public static EarlierStack of(Map<String, ServiceSpec> earlier, Map<String, ServiceSpec> current, Predicate<String> works) {
     Map<String, ServiceSpec> specs = new LinkedHashMap<>(earlier);
     specs.values().removeIf(Specs::isJob);
     Set<String> untouched = new TreeSet<>();
@@ -29,7 +30,7 @@ public record EarlierStack(Map<String, ServiceSpec> specs, Set<String> untouched
           || (!earlier.containsKey(name) && !current.containsKey(Specs.name(old)));
       if (Specs.isJob(spec)) {
         untouched.add(name);
-      } else if (specs.values().removeIf(isPredecessor.and(old -> Specs.downgradesDatabase(spec, old)))) {
+      } else if (specs.values().removeIf(isPredecessor.and(old -> Specs.downgradesDatabase(spec, old, works.test(name))))) {
         untouched.add(name);
         notes.add("service " + name + " keeps its new image, which may have converted its database: if the old image can read "
             + "the files, deploy it again");

@@ -149,17 +149,18 @@ public final class ServiceTasks {
   }
 
   public boolean isConverged() {
-    return isIdle() || awaitsPromotion() || (!isPaused() && progress().reached());
+    return isIdle() || awaitsPromotion() || (!isPaused() && progress(Instant.EPOCH).reached());
   }
 
-  public ServiceProgress progress() {
+  /** @param since earlier exits are no failure */
+  public ServiceProgress progress(Instant since) {
     ServiceStatus.Builder status = new Services()
         .statuses(ListServiceStatusesRequest.newBuilder().addServices(service.getId()).build()).apply(view).getStatuses(0)
         .toBuilder();
     if (service.getRollout().getOfDeploy()) {
       status.setRunningTasks(working().size());
     }
-    return ServiceProgress.of(service, service, status.build(), current(), _ -> Optional.empty());
+    return ServiceProgress.of(service, service, status.build(), current(), _ -> Optional.empty(), since);
   }
 
   /** Whether it is a job that a write would interrupt. One that only retries, or cannot start, is not. */
@@ -169,7 +170,7 @@ public final class ServiceTasks {
     }
     List<Task> run = current();
     boolean isBetweenTasks = service.getSpec().hasReplicatedJob() && !run.isEmpty() && !TimeLimit.isExceeded(service)
-        && run.stream().allMatch(task -> TaskStates.completed(task) || isAboutToStart(task)) && !progress().reached();
+        && run.stream().allMatch(task -> TaskStates.completed(task) || isAboutToStart(task)) && !progress(Instant.EPOCH).reached();
     return isBetweenTasks || run.stream().anyMatch(this::isWorking);
   }
 

@@ -12,11 +12,13 @@ import io.swarmd.model.port.PortConflict;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.storage.PostgresServer;
 import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.store.rules.ServiceTraits;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -74,8 +76,17 @@ public final class Specs {
     return VolumeWriter.of(one).stream().anyMatch(writer -> VolumeWriter.of(other).stream().anyMatch(writer::sharesFilesWith));
   }
 
-  /** Whether the earlier spec would run another image on files that the current database may have converted. */
-  public static boolean downgradesDatabase(ServiceSpec current, ServiceSpec earlier) {
+  /**
+   * Whether the earlier spec would run another image on files that the current database may have converted.
+   *
+   * @param works whether the current spec has been seen to run on its files
+   */
+  public static boolean downgradesDatabase(ServiceSpec current, ServiceSpec earlier, boolean works) {
+    Optional<PostgresServer> newer = PostgresServer.of(current);
+    Optional<PostgresServer> older = PostgresServer.of(earlier);
+    if (newer.isPresent() && older.isPresent() && !(works && older.get().refusesFilesOf(newer.get()))) {
+      return false;
+    }
     boolean hasSameFiles = shareData(current, earlier) || (name(current).equals(name(earlier))
         && ServiceTraits.writtenMount(current).isPresent() && VolumeWriter.mounts(current).equals(VolumeWriter.mounts(earlier)));
     return hasSameFiles && (VolumeWriter.isDatabase(current) || VolumeWriter.isDatabase(earlier))

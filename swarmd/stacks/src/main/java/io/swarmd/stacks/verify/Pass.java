@@ -11,6 +11,7 @@ import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
+import io.swarmd.model.time.WireTime;
 import io.swarmd.stacks.revision.ServiceTasks;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -49,6 +50,10 @@ public final class Pass {
 
   public Instant now() {
     return now;
+  }
+
+  Instant start() {
+    return WireTime.instant(revision.getCreatedAt());
   }
 
   /** Empty if the step's service does not exist. */

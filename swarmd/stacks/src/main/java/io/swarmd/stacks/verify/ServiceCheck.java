@@ -69,7 +69,7 @@ final class ServiceCheck {
     if (tasks.awaitsPromotion()) {
       return isSteady(tasks, pass.now()) ? new Verdict.Ready() : new Verdict.Waiting("");
     }
-    ServiceProgress progress = tasks.progress();
+    ServiceProgress progress = tasks.progress(pass.start());
     Optional<String> permanent = isInitializing(pass.revision(), step, tasks) ? Optional.empty() : progress.permanentFailure();
     Optional<DeployFailure> failure = permanent.map(why -> failure(Reason.NOT_CONVERGED, pass, step, why))
         .or(() -> tooManyExits(pass, step, allowedExits(pass.revision(), step)))
@@ -101,7 +101,7 @@ final class ServiceCheck {
 
   Optional<DeployFailure> afterReady(Pass pass, DeployStep step, ServiceTasks tasks, boolean ignoresErrors) {
     if (!tasks.service().getRollout().getTrial().getFailure().isEmpty()) {
-      return tasks.progress().permanentFailure().map(why -> failure(Reason.NOT_CONVERGED, pass, step, why));
+      return tasks.progress(pass.start()).permanentFailure().map(why -> failure(Reason.NOT_CONVERGED, pass, step, why));
     }
     if (!step.getVerified() || tasks.isIdle()) {
       return Optional.empty();
