@@ -79,7 +79,7 @@ class ManagerWarningsTest {
         networks:
           default: {labels: {swarmd.relay: "true"}}
         """);
-    line.shows("stack", "deploy", "--resolve-image", "never", "-c", file.toString(), "shop");
+    line.shows("stack", "deploy", "-d", "--resolve-image", "never", "-c", file.toString(), "shop");
 
     assertThat(line.err).contains("swarmd.sticky has no effect on a container", "swarmd.relay has no effect on a network");
   }

@@ -40,7 +40,7 @@ class RealComposeFilesTest {
   private Map<String, ServiceSpec> deploy(String compose, String... flags) throws IOException {
     file("compose.yaml", compose);
     line.shows(Stream.concat(
-        Stream.of("stack", "deploy", "-c", directory.resolve("compose.yaml").toString(), "app"),
+        Stream.of("stack", "deploy", "-d", "-c", directory.resolve("compose.yaml").toString(), "app"),
         Stream.of(flags)).toArray(String[]::new));
     return line.control.changes.stream().filter(CreateServiceRequest.class::isInstance)
         .map(change -> ((CreateServiceRequest) change).getSpec())
@@ -142,7 +142,7 @@ class RealComposeFilesTest {
     file("compose.yaml", compose);
     String file = directory.resolve("compose.yaml").toString();
     line.fails(file + ":4: services.login.environment.PASSWORD cannot be interpolated: required variable PG_PASS is missing a "
-        + "value: database password required", "stack", "deploy", "-c", file, "app");
+        + "value: database password required", "stack", "deploy", "-d", "-c", file, "app");
 
     file("passwords", "PG_PASS=secret\n");
     assertThat(container(deploy(compose, "--env-file", directory.resolve("passwords").toString()).get("login")).getEnvList())

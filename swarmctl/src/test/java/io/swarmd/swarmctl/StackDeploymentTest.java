@@ -65,7 +65,7 @@ class StackDeploymentTest {
   }
 
   private ServiceSpec deployed(String service) throws IOException {
-    line.shows("stack", "deploy", "-c", file(service), "shop");
+    line.shows("stack", "deploy", "-d", "-c", file(service), "shop");
     return created().get("shop_web");
   }
 
@@ -81,7 +81,7 @@ class StackDeploymentTest {
   void specsAreThoseOfDocker() throws IOException {
     network("outside");
 
-    assertThat(line.shows("stack", "deploy", "-c", BY_DOCKER.resolve("compose.yaml").toString(), "shop")).isEqualTo("""
+    assertThat(line.shows("stack", "deploy", "-d", "-c", BY_DOCKER.resolve("compose.yaml").toString(), "shop")).isEqualTo("""
         Creating network shop_back
         Creating network shop_default
         Creating network shop_front
@@ -117,10 +117,10 @@ class StackDeploymentTest {
     stored.getTaskBuilder().getPlacementBuilder().addPlatformsBuilder().setOs("linux");
     line.control.services.set(0, Service.newBuilder().setId("web-id").setSpec(stored).build());
 
-    assertThat(line.shows("stack", "deploy", "-c", file("web: {image: nginx}"), "shop"))
+    assertThat(line.shows("stack", "deploy", "-d", "--resolve-image=changed", "-c", file("web: {image: nginx}"), "shop"))
         .contains("Service shop_web is up to date (id: web-id)\n");
     assertThat(changes(UpdateServiceRequest.class).getLast().getSpec()).isEqualTo(stored.build());
-    line.shows("stack", "deploy", "-c", file("web: {image: httpd}"), "shop");
+    line.shows("stack", "deploy", "-d", "-c", file("web: {image: httpd}"), "shop");
     assertThat(changes(UpdateServiceRequest.class).getLast().getSpec().getTask().getContainer().getImage())
         .isEqualTo("httpd:latest");
   }
@@ -131,9 +131,9 @@ class StackDeploymentTest {
     line.environment.put("DOCKER_CONFIG", directory.toString());
     String file = file("web: {image: registry.test/web}");
 
-    line.shows("stack", "deploy", "-c", file, "shop");
+    line.shows("stack", "deploy", "-d", "-c", file, "shop");
     assertThat(created().get("shop_web").getTask().getContainer().hasPullOptions()).isFalse();
-    line.shows("stack", "deploy", "-c", file, "--with-registry-auth", "shop");
+    line.shows("stack", "deploy", "-d", "-c", file, "--with-registry-auth", "shop");
     assertThat(changes(UpdateServiceRequest.class).getLast().getSpec().getTask().getContainer().getPullOptions()
         .getRegistryAuth()).isNotEmpty();
   }
@@ -147,7 +147,7 @@ class StackDeploymentTest {
     String file = Files.writeString(directory.resolve("compose.yaml"),
         "services: {web: {image: nginx, secrets: [key]}}\nsecrets: {key: {file: key}}\n").toString();
 
-    line.shows("stack", "deploy", "-c", file, "shop");
+    line.shows("stack", "deploy", "-d", "-c", file, "shop");
     assertThat(changes(UpdateSecretRequest.class).getFirst().getSpec().getData().toStringUtf8()).isEqualTo("new");
     assertThat(created().get("shop_web").getTask().getContainer().getSecrets(0).getSecretId()).isEqualTo("new-id");
   }
@@ -164,7 +164,7 @@ class StackDeploymentTest {
     deployed("web: {image: nginx}");
     assertThat(changes(RemoveServiceRequest.class)).isEmpty();
 
-    line.shows("stack", "deploy", "-c", file("web: {image: nginx}"), "--prune", "shop");
+    line.shows("stack", "deploy", "-d", "-c", file("web: {image: nginx}"), "--prune", "shop");
     assertThat(changes(RemoveServiceRequest.class))
         .containsExactly(RemoveServiceRequest.newBuilder().setServiceId("old-id").build());
   }
@@ -184,7 +184,7 @@ class StackDeploymentTest {
   void rejectsUnsupportedAttributesUpFront(String attribute, String problem) throws IOException {
     String file = file("web:\n  image: nginx\n  " + attribute);
 
-    line.fails(file + ":4: " + problem, "stack", "deploy", "-c", file, "shop");
+    line.fails(file + ":4: " + problem, "stack", "deploy", "-d", "-c", file, "shop");
     assertThat(line.control.changes).isEmpty();
   }
 
@@ -214,7 +214,7 @@ class StackDeploymentTest {
   }
 
   private void deployFile(String text) throws IOException {
-    line.shows("stack", "deploy", "-c", Files.writeString(directory.resolve("compose.yaml"), text).toString(), "shop");
+    line.shows("stack", "deploy", "-d", "-c", Files.writeString(directory.resolve("compose.yaml"), text).toString(), "shop");
   }
 
   @Test
@@ -257,7 +257,7 @@ class StackDeploymentTest {
 
     line.fails(file + ":4: networks.far is external, but there is no network far: create it first with swarmctl network create "
         + "--driver overlay --name far",
-        "stack", "deploy", "-c", file, "shop");
+        "stack", "deploy", "-d", "-c", file, "shop");
     assertThat(line.control.changes).isEmpty();
   }
 
@@ -270,7 +270,7 @@ class StackDeploymentTest {
 
     line.control.nodes.add(Node.newBuilder().setId("two").build());
     String file = file("web: {image: nginx, volumes: ['./site:/site', '/etc/hosts:/h']}");
-    line.shows("stack", "deploy", "-c", file, "--resolve-image", "never", "shop");
+    line.shows("stack", "deploy", "-d", "-c", file, "--resolve-image", "never", "shop");
     assertThat(line.err).isEqualTo("Warning: shop_web mounts " + directory.resolve("site")
         + " from the node that runs the task: each node has its own data there\n");
   }
@@ -404,7 +404,7 @@ class StackDeploymentTest {
         volumes:
           data:
         """).toString();
-    line.shows("stack", "deploy", "-c", file, "shop");
+    line.shows("stack", "deploy", "-d", "-c", file, "shop");
 
     assertThat(created().get("shop_web").getTask().getContainer().getMountsList())
         .extracting(Mount::getSource, Mount::getTarget, Mount::getReadonly)
@@ -415,7 +415,7 @@ class StackDeploymentTest {
   void aBridgeBecomesAnOverlayNetworkWithAWarning() throws IOException {
     String file = Files.writeString(directory.resolve("compose.yaml"),
         "services: {web: {image: nginx, networks: [own]}}\nnetworks:\n  own:\n    driver: bridge\n").toString();
-    line.shows("stack", "deploy", "-c", file, "shop");
+    line.shows("stack", "deploy", "-d", "-c", file, "shop");
 
     assertThat(line.err).isEqualTo("Warning: " + file + ":4: networks.own.driver is bridge, which connects the containers of one "
         + "machine only: the stack gets an overlay network; write overlay, or leave it out\n");
@@ -448,7 +448,7 @@ class StackDeploymentTest {
         availability: pause
         """);
 
-    assertThat(line.shows("stack", "deploy", "-c", file, "shop"))
+    assertThat(line.shows("stack", "deploy", "-d", "-c", file, "shop"))
         .endsWith("Creating secret shop_key\nCreating volume shop_data\nCreating service shop_web\n");
     VolumeSpec.Builder wanted = VolumeSpec.newBuilder();
     JsonFormat.parser().merge("""
@@ -463,7 +463,7 @@ class StackDeploymentTest {
         .containsExactly(tuple(Mount.Type.CLUSTER, "shop_data", "/data"), tuple(Mount.Type.CLUSTER, "group:g", "/g"));
 
     line.control.volumes.add(Volume.newBuilder().setSpec(wanted).build());
-    assertThat(line.shows("stack", "deploy", "-c", file, "shop")).doesNotContain("volume");
+    assertThat(line.shows("stack", "deploy", "-d", "-c", file, "shop")).doesNotContain("volume");
   }
 
   @ParameterizedTest
@@ -475,7 +475,7 @@ class StackDeploymentTest {
   void reportsInvalidClusterVolume(String spec, String problem) throws IOException {
     String file = clusterVolume(spec);
 
-    line.fails(file + ":10: volumes.data.x-cluster-spec." + problem, "stack", "deploy", "-c", file, "shop");
+    line.fails(file + ":10: volumes.data.x-cluster-spec." + problem, "stack", "deploy", "-d", "-c", file, "shop");
     assertThat(line.control.changes).isEmpty();
   }
 }

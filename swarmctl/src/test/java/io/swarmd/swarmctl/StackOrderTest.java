@@ -42,7 +42,7 @@ class StackOrderTest {
 
   private String[] command(String services, String... flags) throws IOException {
     Path file = Files.writeString(directory.resolve("compose.yaml"), "services:\n" + services.indent(2));
-    return Stream.concat(Stream.of("stack", "deploy", "-c", file.toString(), "shop"), Stream.of(flags)).toArray(String[]::new);
+    return Stream.concat(Stream.of("stack", "deploy", "-d", "-c", file.toString(), "shop"), Stream.of(flags)).toArray(String[]::new);
   }
 
   /** Deploys for the first time. The services get their keys for ids. */
@@ -145,7 +145,7 @@ class StackOrderTest {
         configs: {ca: {file: ./compose.yaml}}
         """);
 
-    assertThat(line.shows("stack", "deploy", "-c", file.toString(), "shop"))
+    assertThat(line.shows("stack", "deploy", "-d", "-c", file.toString(), "shop"))
         .contains("Creating secret shop_ca\nCreating config shop_ca\n");
   }
 
@@ -186,7 +186,7 @@ class StackOrderTest {
 
     line.run(command("web: {image: host}", "--wait", "--quiet"));
     assertThat(line.err).startsWith("Error: service shop_web did not converge within 2m").contains(error);
-    line.run(command("web: {image: host}", "--timeout", "3m", "--quiet"));
+    line.run(command("web: {image: host}", "--wait", "--timeout", "3m", "--quiet"));
     assertThat(line.err).startsWith("Error: service shop_web did not converge within 3m");
   }
 

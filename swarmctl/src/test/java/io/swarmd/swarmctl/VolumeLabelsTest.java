@@ -37,7 +37,7 @@ class VolumeLabelsTest {
             labels: {swarmd.backup: every night}
         """);
     try (CommandLineFixture line = new CommandLineFixture(new Managers())) {
-      assertThat(line.run("stack", "deploy", "-c", file.toString(), "shop")).isEqualTo(255);
+      assertThat(line.run("stack", "deploy", "-d", "-c", file.toString(), "shop")).isEqualTo(255);
       assertThat(line.err).containsOnlyOnce("is rejected")
           .contains("compose.yaml:6: volumes.data.labels is rejected: volume shop_data: label swarmd.backup: ");
     }

@@ -203,7 +203,7 @@ class LoginTest {
 
     Path stack = Files.writeString(config.resolve("stack.yml"), "services: {web: {image: 'web:1'}}");
     node.output("service", "create", "-d", "--no-resolve-image", "--name", "pay_web", "pay:1");
-    swarmctl("--context work stack deploy -c " + stack + " shop").orFail();
+    swarmctl("--context work stack deploy -d -c " + stack + " shop").orFail();
     assertThat(docker("service ls --format {{.Name}}").orFail()).isEqualTo("shop_web");
     assertThat(swarmctl("--host " + address + " service ls").orFail()).contains("shop_web").doesNotContain("pay_web");
     assertThat(swarmctl("--host " + address + " service create --name pay_x --image x --host a:192.0.2.1").errorMessage())
@@ -410,7 +410,7 @@ class LoginTest {
         volumes: {data: {}}
         networks: {side: {}}
         """);
-    assertThat(swarmctl("--context work stack deploy --resolve-image never -c " + stack + " shop").orFail())
+    assertThat(swarmctl("--context work stack deploy -d --resolve-image never -c " + stack + " shop").orFail())
         .contains("Keeping volume shop_data on the node of its first task");
     assertThat(swarmctl("--context work volume ls").orFail()).containsPattern("shop_data +shop_kept");
     swarmctl("--context work service rm shop_kept").orFail();
@@ -427,7 +427,7 @@ class LoginTest {
           b: {image: 'b:1', ports: ['80:80'], networks: [own]}
         networks: {own: {}}
         """);
-    assertThat(swarmctl("--context work stack deploy -c " + stack + " shop").errorMessage())
+    assertThat(swarmctl("--context work stack deploy -d -c " + stack + " shop").errorMessage())
         .contains("stack.yml:2: services.a.volumes is rejected: team shop may not mount",
             "stack.yml:3: services.b is rejected: team shop may not publish").doesNotContain("copy");
     assertThat(node.output("network", "ls")).doesNotContain("shop_own");

@@ -120,8 +120,9 @@ class StackDeployTest {
     return output.toString(StandardCharsets.UTF_8).replace(directory + "/", "");
   }
 
+  /** Waits only with {@code --wait}. */
   private String deploy(String stack, String file, String... flags) throws IOException {
-    return swarmctl(Stream.concat(Stream.of("stack", "deploy", "--resolve-image", "never", "-c",
+    return swarmctl(Stream.concat(Stream.of("stack", "deploy", "--detach", "--resolve-image", "never", "-c",
         write("compose.yaml", file).toString(), stack), Stream.of(flags)).toArray(String[]::new));
   }
 
@@ -354,7 +355,7 @@ class StackDeployTest {
     swarmctl("secret", "rm", "drift_unused");
     assertThat(deploy("drift", file)).contains("Creating secret drift_unused");
 
-    String job = "services: {job: {image: img, deploy: {mode: replicated-job, placement: {constraints: [node.id == none]}}}}";
+    String job = "services: {job: {image: img, deploy: {mode: replicated-job, replicas: 0}}}";
     deploy("drift", job);
     assertThat(deploy("drift", job)).contains("Updating service drift_job");
     assertThat(deploy("drift", file, "--prune", "--wait")).contains("Removing service drift_job");
@@ -490,6 +491,68 @@ class StackDeployTest {
     deploy("back", file);
     assertThat(configs("back_web")).containsExactly("listen 80\nsite 4\n", "mounted 4");
     assertThat(deploy("back", "services: {web: {image: img}}")).as("its versions need them").doesNotContain("Removing");
+  }
+
+  @Test
+  void deployAndRollbackWaitForTheirResult() throws IOException {
+    for (String version : List.of("1", "2")) {
+      Path file = write("compose.yaml", "services: {web: {image: img, environment: {V: " + version + "}}}");
+      assertThat(swarmctl("stack", "deploy", "-c", file.toString(), "waits")).contains("verify: service waits_web converged");
+    }
+    assertThat(swarmctl("stack", "rollback", "waits")).contains("verify: service waits_web converged");
+  }
+
+  private static String secretId(String service) {
+    return service(service).getSpec().getTask().getContainer().getSecrets(0).getSecretId();
+  }
+
+  @Test
+  void rollbacksKeepARotatedPasswordAndGoFurtherBack() throws IOException {
+    String file = """
+        services: {web: {image: img, secrets: [pw], environment: {V: %d}, deploy: {replicas: 0}}}
+        secrets: {pw: {file: ./pw}}
+        """;
+    for (int version = 1; version <= 3; version++) {
+      write("pw", "pw " + version);
+      deploy("rotated", file.formatted(version), "--wait");
+    }
+    String rotated = secretId("rotated_web");
+
+    for (int version : List.of(2, 1)) {
+      assertThat(swarmctl("stack", "rollback", "rotated")).doesNotContain("Error")
+          .contains("to revision " + version, "secret rotated_pw keeps its current data");
+      assertThat(service("rotated_web").getSpec().getTask().getContainer().getEnvList()).containsExactly("V=" + version);
+      assertThat(secretId("rotated_web")).isEqualTo(rotated);
+    }
+    assertThat(swarmctl("stack", "rollback", "rotated")).contains("no earlier good revision");
+  }
+
+  @Test
+  void aDeployThatCannotRunStoresNoObject() throws IOException {
+    String file = """
+        services: {web: {image: img, secrets: [pw], networks: [%s], deploy: {%s}}}
+        secrets: {pw: {file: ./pw}}
+        networks: {one: {}, two: {}}
+        """;
+    write("pw", "one");
+    deploy("unfit", file.formatted("one", "replicas: 0"), "--wait");
+    String secret = swarmctl("secret", "inspect", "--format=json", "unfit_pw");
+    write("pw", "two");
+
+    assertThat(deploy("unfit", file.formatted("two", "placement: {constraints: [node.hostname == m9]}")))
+        .contains("Error: service unfit_web cannot run: change a node or the constraint: no node meets node.hostname==m9",
+            "runs revision 1, as before").doesNotContain("Creating");
+    assertThat(objects("unfit")).containsExactlyInAnyOrder("unfit_one", "unfit_pw", "unfit_web");
+    assertThat(swarmctl("secret", "inspect", "--format=json", "unfit_pw")).isEqualTo(secret);
+  }
+
+  @Test
+  void aChangedNetworkIsRefused() throws IOException {
+    String file = "services: {web: {image: img, deploy: {replicas: 0}}}\nnetworks: {default: {internal: %s}}";
+    deploy("closed", file.formatted(false));
+
+    assertThat(deploy("closed", file.formatted(true))).isEqualTo("Error: compose.yaml:2: networks.default is rejected: it exists "
+        + "without internal: true, and a network cannot change: give the network another name\n");
   }
 
   @Test

@@ -119,9 +119,5 @@ record DeployReport(Invocation in, Project project, StackSpecs wanted) {
     }
     plan.getRevision().getStepsList().stream().flatMap(step -> RevisionText.noOverlap(step).stream()).map(VisibleText::value)
         .forEach(in.err()::println);
-    if (plan.getSuggestsVerify()) {
-      in.err().println("Hint: deploy this stack once with " + StackCommands.VERIFY.name()
-          + ", and its old version will serve until a new one works");
-    }
   }
 }

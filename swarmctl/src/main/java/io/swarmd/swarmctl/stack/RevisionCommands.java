@@ -18,7 +18,6 @@ import io.swarmd.swarmctl.command.Output;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.listing.Listing;
 import io.swarmd.swarmctl.service.VersionCommands;
-import io.swarmd.swarmctl.service.progress.Progress;
 import io.swarmd.swarmctl.service.progress.RevisionProgress;
 import java.util.List;
 
@@ -69,8 +68,7 @@ final class RevisionCommands {
   static Command rollback() {
     return Command.of("rollback", "Return a stack to an earlier revision; runs no jobs and reverts no data", "<stack>",
         ArgumentRule.one("stack missing", "rollback command takes exactly 1 argument; for a revision, use --to"),
-        Flag.together(List.of(TO), Progress.FLAGS, List.of(RevisionProgress.WAIT_STABLE, Progress.QUIET)),
-        RevisionCommands::rollBack);
+        Flag.together(List.of(TO), RevisionProgress.FLAGS), RevisionCommands::rollBack);
   }
 
   private static List<Difference> differences(Invocation in) {
@@ -103,7 +101,7 @@ final class RevisionCommands {
     StackRevision plan = response.getRevision();
     in.out().println("Rolling back stack " + stack + " to revision " + plan.getRollbackTo());
     plan.getStepsList().forEach(step -> DeployReport.print(in, step));
-    DeployReport.printMethods(in, response.toBuilder().clearSuggestsVerify().build());
+    DeployReport.printMethods(in, response);
     in.warn(plan.getNotesList());
     in.warn(response.getWarningsList());
     new RevisionProgress(in, stack, response).follow(() -> services.stream().filter(service -> !service.hasJobStatus()).toList());

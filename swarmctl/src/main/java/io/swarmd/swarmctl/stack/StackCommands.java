@@ -54,7 +54,7 @@ public final class StackCommands {
   static final Flag KEEP_DATA =
       Flag.toggle("--keep-data", "pin volumes already in use to the nodes where their services run");
   static final Flag VERIFY = Flag.toggle("--verify",
-      "from now on, keep the old version until the new one works, and restore it after a failure; the default for new stacks");
+      "keep the old version until the new one works, or restore it (the default); the stack remembers --verify=false");
   static final Flag ACCEPT =
       Flag.toggle("--accept-changes", "for this deploy, accept new versions with other ports or responses than the old ones");
   static final Flag REGISTRY_AUTH = Flag.toggle("--with-registry-auth", "send docker's registry credentials to nodes");
@@ -104,7 +104,7 @@ public final class StackCommands {
         Command.of("deploy", "Deploy or update a stack from Compose files", "<stack>",
             ArgumentRule.one("stack missing", "deploy command takes exactly 1 argument"),
             Flag.together(List.of(FILES, PROFILES, ENV_FILES, PRUNE, DRY_RUN, SEND_FILES, KEEP_DATA, VERIFY, ACCEPT, RESOLVE,
-                REGISTRY_AUTH), Progress.FLAGS, List.of(RevisionProgress.WAIT_STABLE, QUIET)),
+                REGISTRY_AUTH), RevisionProgress.FLAGS),
             in -> ComposeFiles.deploy(in))
             .alias("up"),
         StackBackupCommands.backup(), StackRestoreCommand.command(),

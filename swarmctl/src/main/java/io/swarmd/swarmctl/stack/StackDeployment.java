@@ -11,7 +11,6 @@ import io.swarmd.api.v1.PlanMountsResponse;
 import io.swarmd.compose.project.Project;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
-import io.swarmd.swarmctl.service.progress.Progress;
 import io.swarmd.swarmctl.service.progress.RevisionProgress;
 import io.swarmd.swarmctl.status.LossReport;
 import io.swarmd.swarmctl.volume.LocalVolumes;
@@ -92,7 +91,7 @@ final class StackDeployment {
 
   private void follow(ApplyStackResponse applied) {
     new RevisionProgress(in, project.name(), applied).follow(() -> deployedServices(applied));
-    if (applied.getRevision().getNumber() > 0 && Progress.isWanted(in) && !in.on(StackCommands.QUIET.name())) {
+    if (applied.getRevision().getNumber() > 0 && RevisionProgress.isWanted(in) && !in.on(StackCommands.QUIET.name())) {
       LossReport.printForStack(in, project.name());
     }
   }

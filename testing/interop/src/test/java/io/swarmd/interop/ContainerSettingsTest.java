@@ -98,7 +98,7 @@ class ContainerSettingsTest {
   }
 
   private void deployByDocker(String labels) throws IOException {
-    manager.docker("stack", "deploy", "--resolve-image", "never", "-c", file("deploy: {labels: {" + labels + "}}"), "shop")
+    manager.docker("stack", "deploy", "-d", "--resolve-image", "never", "-c", file("deploy: {labels: {" + labels + "}}"), "shop")
         .orFail();
   }
 
@@ -123,7 +123,7 @@ class ContainerSettingsTest {
             pid: host
             cpuset: "0"
             volumes: [./new:/new]""");
-    manager.swarm().swarmctl().shows("stack", "deploy", "--resolve-image", "never", "-c", file, "shop");
+    manager.swarm().swarmctl().shows("stack", "deploy", "-d", "--resolve-image", "never", "-c", file, "shop");
     String container = container();
     assertAllSettings(container);
     beside.in(container, "touch /new/file").orFail();
@@ -150,7 +150,7 @@ class ContainerSettingsTest {
   @Test
   @Tag("compose-files-20")
   void aContainerIsPrivileged() throws IOException {
-    manager.swarm().swarmctl().shows("stack", "deploy", "--resolve-image", "never", "-c", file("privileged: true"), "shop");
+    manager.swarm().swarmctl().shows("stack", "deploy", "-d", "--resolve-image", "never", "-c", file("privileged: true"), "shop");
     await().atMost(Swarm.PATIENCE).ignoreExceptions().untilAsserted(() -> assertThat(beside.docker("ps", "-aq", "--filter",
         "label=com.docker.swarm.service.name=shop_web").orFail().lines()).isNotEmpty().allSatisfy(container ->
             assertThat(beside.docker("inspect", "-f", "{{.HostConfig.Privileged}}", container).orFail()).isEqualTo("true")));

@@ -32,8 +32,11 @@ import java.util.function.Supplier;
 /** Shows a deploy that managers run, and exits with their outcome. */
 public final class RevisionProgress {
 
-  public static final Flag WAIT_STABLE =
-      Flag.toggle("--wait-stable", "like --wait, and also wait until managers stop watching the new version");
+  private static final Flag WAIT =
+      Flag.toggle("--wait", "wait for the result, showing progress, and fail if the stack does not work (the default)");
+  private static final Flag DETACH = Flag.toggle("--detach", "-d", "exit without waiting for the result");
+  private static final Flag WAIT_STABLE = Flag.toggle("--wait-stable", "also wait until managers stop watching the new version");
+  public static final List<Flag> FLAGS = List.of(WAIT, DETACH, Progress.TIMEOUT, WAIT_STABLE, Progress.QUIET);
   private static final Duration SHORT_INTERVAL = Duration.ofMillis(20);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
 
@@ -49,9 +52,9 @@ public final class RevisionProgress {
     this.number = submitted.getRevision().getNumber();
   }
 
-  /** Commands for single services do not have the flag. */
-  static boolean waitsUntilStable(Invocation in) {
-    return in.given(WAIT_STABLE.name()) && in.on(WAIT_STABLE.name());
+  /** Whether a command with {@link #FLAGS} waits for the result. */
+  public static boolean isWanted(Invocation in) {
+    return in.on(WAIT_STABLE.name()) || (in.given(WAIT.name()) ? in.on(WAIT.name()) : !in.on(DETACH.name()));
   }
 
   /** The options of a new request. */
@@ -77,24 +80,24 @@ public final class RevisionProgress {
   }
 
   /**
-   * Without a flag for waiting, it returns once managers have written what need not wait.
+   * With {@code --detach}, it returns once managers have written what need not wait.
    *
    * @param unchanged the stack's services, for a deploy without a revision
    */
   public void follow(Supplier<List<Service>> unchanged) {
     if (number == 0) {
-      if (Progress.isWanted(in)) {
+      if (isWanted(in)) {
         StackProgress.follow(in, stack, new StackProgress.Deployed(unchanged.get(), WireTime.instant(submitted.getAt())));
       }
       return;
     }
     try (InterruptNotice _ = new InterruptNotice(in,
         "No longer waiting: managers continue the deploy of stack " + stack + "; see 'stack history " + stack + "'")) {
-      StackRevision revision = Progress.isWanted(in) ? awaitOutcome() : awaitFirstWrites();
+      StackRevision revision = isWanted(in) ? awaitOutcome() : awaitFirstWrites();
       if (revision.hasFailure()) {
         throw failure(revision);
       }
-      if (Progress.isWanted(in)) {
+      if (isWanted(in)) {
         printChecks(revision);
       }
     }
@@ -140,7 +143,7 @@ public final class RevisionProgress {
     boolean continues = revision.getStepsList().stream()
         .anyMatch(step -> step.getVerified() || step.getProgress() == DeployStep.Progress.PENDING);
     if (revision.getState() == State.APPLYING && continues) {
-      Progress.display(in).printLine("Managers continue the deploy; for its result, use --wait or 'stack history " + stack + "'");
+      Progress.display(in).printLine("Managers continue the deploy; for its result, see 'stack history " + stack + "'");
     }
     return revision;
   }
@@ -156,7 +159,7 @@ public final class RevisionProgress {
     for (long began = in.nanos();; in.sleep(services.nextInterval())) {
       StackRevision revision = read();
       services.show(revision, submittedAt.plusNanos(in.nanos() - began));
-      if (waitsUntilStable(in) ? !StackRecord.isActive(revision) : !isOpen(revision)) {
+      if (in.on(WAIT_STABLE.name()) ? !StackRecord.isActive(revision) : !isOpen(revision)) {
         return revision;
       }
       if (deadline.isExpired()) {

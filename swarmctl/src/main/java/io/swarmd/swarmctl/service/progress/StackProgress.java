@@ -61,12 +61,11 @@ public final class StackProgress {
 
   /** Whether the services will have live lines on a terminal. */
   public static boolean isDrawn(Invocation in) {
-    return Progress.isWanted(in) && in.drawsErrors() && !in.on(Progress.QUIET.name());
+    return RevisionProgress.isWanted(in) && in.drawsErrors() && !in.on(Progress.QUIET.name());
   }
 
-  /** Does nothing without the wait flag. */
-  public static void follow(Invocation in, String stack, Deployed deployed) {
-    if (Progress.isWanted(in) && !deployed.services().isEmpty()) {
+  static void follow(Invocation in, String stack, Deployed deployed) {
+    if (!deployed.services().isEmpty()) {
       try (InterruptNotice _ = Progress.interruptNotice(in, "stack", stack)) {
         new StackProgress(in, stack).run(deployed);
       }

@@ -175,7 +175,7 @@ class MaintenanceSoakTest {
   @Order(5)
   void anInterruptedRebootContinues() {
     // Only m1 has the base image, which is in no registry.
-    type("cd shop; DOCKER_HOST=ssh://root@m1 " + PAGE.block("--verify"));
+    type("cd shop; DOCKER_HOST=ssh://root@m1 " + PAGE.block("stack deploy"));
     List<Long> before = boots();
     assertThat(type("swarmctl node reboot --dry-run m1")).contains("shop_db", "shop_cache");
     withoutFailedRequests(ALL, () -> {

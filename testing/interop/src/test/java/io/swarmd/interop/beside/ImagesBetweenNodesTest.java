@@ -148,7 +148,7 @@ class ImagesBetweenNodesTest {
             stop_grace_period: 0s
             deploy: {mode: global, update_config: {parallelism: 0, monitor: 0s}}
         """.formatted(PythonImage.NAME)).toString();
-    machines.swarm().swarmctl().run("stack", "deploy", "--resolve-image", "never", "-c", file, "files").orFail();
+    machines.swarm().swarmctl().run("stack", "deploy", "-d", "--resolve-image", "never", "-c", file, "files").orFail();
     awaitGreeting("one");
     Engine engine = engines.of(machines.nodes().getLast());
     assertThat(engine.in(engine.containers("files_web").getFirst(),
@@ -156,7 +156,7 @@ class ImagesBetweenNodesTest {
         .contains("0o100600", "Read-only file system");
 
     Files.writeString(script, "#!/bin/bash\necho two\n");
-    machines.swarm().swarmctl().run("stack", "deploy", "--resolve-image", "never", "-c", file, "files").orFail();
+    machines.swarm().swarmctl().run("stack", "deploy", "-d", "--resolve-image", "never", "-c", file, "files").orFail();
     awaitGreeting("two");
     machines.swarm().swarmctl().run("service", "rollback", "--to", "1", "files_web").orFail();
     awaitGreeting("one");

@@ -170,7 +170,7 @@ class LocalVolumesSoakTest {
 
   private Output deploy(String compose) throws IOException {
     Path file = Files.writeString(machines.directory().resolve("compose.yaml"), compose.replace("%s", PythonImage.NAME));
-    return swarmctl("stack", "deploy", "--resolve-image", "never", "-c", file.toString(), "shop");
+    return swarmctl("stack", "deploy", "-d", "--resolve-image", "never", "-c", file.toString(), "shop");
   }
 
   /** @param own the rows of the volumes that only one service writes to */

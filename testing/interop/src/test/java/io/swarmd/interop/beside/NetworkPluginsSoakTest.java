@@ -112,7 +112,7 @@ class NetworkPluginsSoakTest {
           near: {external: true}
         """.formatted(PythonImage.NAME, driver));
     await().atMost(Swarm.PATIENCE).until(() -> manager.docker("node", "ls").succeeded());
-    cluster.swarm().swarmctl().shows("stack", "deploy", "-c", file.toString(), "shop");
+    cluster.swarm().swarmctl().shows("stack", "deploy", "-d", "-c", file.toString(), "shop");
     cluster.swarm().awaitRunning("shop_web", 1);
 
     manager.docker("service", "rm", "app", "shop_web").orFail();

@@ -25,7 +25,7 @@ final class NewFeatures {
   /** Managers of every release accept these. Some make a current leader write fields that older ones lack. */
   private static final List<String> ALWAYS = List.of(
       "network create --name plainROUND --driver overlay",
-      "stack deploy --resolve-image never -c WORKDIR/stack.yml shopROUND",
+      "stack deploy -d --resolve-image never -c WORKDIR/stack.yml shopROUND",
       "config create settingROUND --file WORKDIR/old",
       "secret create wordROUND --file WORKDIR/old",
       "service create --name usedROUND --config settingROUND --secret wordROUND --label swarmd.shared-volumes=true" + TASK,

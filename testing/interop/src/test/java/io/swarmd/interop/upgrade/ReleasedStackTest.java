@@ -167,7 +167,7 @@ class ReleasedStackTest {
 
   /** The recorded rollback went from edition 3 to 2, so the next one goes further back. */
   private static void assertRollback(Swarm swarm) {
-    swarm.swarmctl().shows("stack", "rollback", "wiki");
+    swarm.swarmctl().shows("stack", "rollback", "--detach", "wiki");
     await("wiki has its first edition").atMost(Swarm.PATIENCE).untilAsserted(() ->
         assertThat(swarm.swarmctl().shows("service", "inspect", "wiki_index")).contains("EDITION=1"));
   }
