@@ -59,11 +59,11 @@
   <!-- These are programs, and tests start some. Who starts a manager by hand reads its warning there, not in the log. -->
   <module name="SuppressionSingleFilter">
     <property name="id" value="print"/>
-    <property name="files" value="[\\/](bench|bin|swarmctl|examples|test|test-tools)[\\/]|ManagerLauncher"/>
+    <property name="files" value="[\\/](bench|bin|swarmctl|examples|test|test-tools)[\\/]|ManagerLauncher|PauseGuard\.java"/>
   </module>
-  <!-- The replicated log, the processes of tasks and restic lie below loop and wait in real time. -->
+  <!-- The replicated log, the processes of tasks, restic and the pause guard lie below loop and wait in real time. -->
   <module name="SuppressionSingleFilter">
     <property name="id" value="sleep"/>
-    <property name="files" value="[\\/](raft-store|agent)[\\/]src[\\/]main[\\/]|[\\/]main[\\/].*[\\/]restic[\\/]"/>
+    <property name="files" value="[\\/](raft-store|agent)[\\/]src[\\/]main[\\/]|[\\/]main[\\/].*[\\/]restic[\\/]|PauseGuard\.java"/>
   </module>
 </module>

@@ -26,8 +26,8 @@ public final class ShellWatchdog implements Watchdog {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
   /**
-   * Sleeps briefly, because sleep does not count the time in which the machine is suspended. Tries everything that it needs before
-   * it reports that it is ready.
+   * Sleeps briefly, because sleep does not count the time in which the machine is suspended. Tries everything that it needs
+   * before it reports that it is ready.
    */
   private static final String SCRIPT = WatchdogCgroup.ENTER + """
       sleep 0 && grep -qE . /proc/$$/cgroup && read -r now _ < /proc/uptime && read -r owner _ < "$1" || exit

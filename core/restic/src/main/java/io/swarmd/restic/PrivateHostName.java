@@ -13,7 +13,8 @@ import java.util.Optional;
 final class PrivateHostName {
 
   /** Minimal systems lack the program, and only root can write the file. */
-  private static final String RENAME = "{ hostname \"$0\" || echo \"$0\" > /proc/sys/kernel/hostname; } 2> /dev/null && exec \"$@\"";
+  private static final String RENAME =
+      "{ hostname \"$0\" || echo \"$0\" > /proc/sys/kernel/hostname; } 2> /dev/null && exec \"$@\"";
 
   private PrivateHostName() {}
 

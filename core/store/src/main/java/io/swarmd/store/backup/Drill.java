@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A swarm that was restored while its original may still run. It has the original's credentials, so whatever makes managers change
- * another system must first ask {@link #isDrill}. docs/operate/all-machines-lost.md lists those effects. Pure.
+ * A swarm that was restored while its original may still run. It has the original's credentials, so whatever makes managers
+ * change another system must first ask {@link #isDrill}. docs/operate/all-machines-lost.md lists those effects. Pure.
  */
 public final class Drill {
 
@@ -39,7 +39,8 @@ public final class Drill {
 
   /** The objects with which a drill starts. */
   public static List<Stored> of(List<Stored> backedUp) {
-    Stream<Stored> records = Stream.of(RECORD, UpgradeGate.recordOf(Need.DRILL)).map(record -> new Stored(Table.EXTENSION, record));
+    Stream<Stored> records =
+        Stream.of(RECORD, UpgradeGate.recordOf(Need.DRILL)).map(record -> new Stored(Table.EXTENSION, record));
     return Stream.concat(backedUp.stream().filter(Drill::isKept).map(Drill::adjusted), records).toList();
   }
 

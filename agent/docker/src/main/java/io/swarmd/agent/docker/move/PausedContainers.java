@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pauses containers for a backup. A {@link PauseGuard} unpauses them if this process dies or hangs. A file lists them meanwhile, so
- * that the next process does it if both are killed. Calls block.
+ * Pauses containers for a backup. A {@link PauseGuard} unpauses them if this process dies or hangs. A file lists them meanwhile,
+ * so that the next process does it if both are killed. Calls block.
  */
 record PausedContainers(Engine engine, Path list) {
 

@@ -90,7 +90,8 @@ class PauseGuardTest {
 
   @BeforeEach
   void startRelay() throws IOException {
-    relay = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(directory.resolve("relay.sock")));
+    relay = ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+        .bind(UnixDomainSocketAddress.of(directory.resolve("relay.sock")));
     Thread.startVirtualThread(this::relayConnections);
   }
 
