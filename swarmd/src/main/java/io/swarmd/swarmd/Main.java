@@ -22,6 +22,7 @@ import io.swarmd.swarmd.flags.ConfigurationFile;
 import io.swarmd.swarmd.flags.InvalidOption;
 import io.swarmd.swarmd.flags.LogLevel;
 import io.swarmd.swarmd.flags.Options;
+import io.swarmd.swarmd.flags.SecretFlags;
 import io.swarmd.swarmd.leave.CleanCommand;
 import io.swarmd.swarmd.leave.LeaveCommand;
 import io.swarmd.swarmd.machine.IdleMemory;
@@ -117,11 +118,10 @@ public final class Main {
         System.out.println(PROGRAM + ProgramVersion.TEXT);
         return 0;
       }
-      if (options.configurationFile == null) {
-        return serve(options, List.of(arguments));
-      }
-      List<String> all = ConfigurationFile.prependTo(options.configurationFile, List.of(arguments));
-      return serve(Options.read(all), all);
+      List<String> given = commandLine.getParseResult().expandedArgs();
+      List<String> all = SecretFlags.withValues(
+          options.configurationFile == null ? given : ConfigurationFile.prependTo(options.configurationFile, given));
+      return serve(all.equals(given) ? options : Options.read(all), all);
     } catch (ParameterException unreadable) {
       return failed(unreadable.getMessage() + "; 'swarmd --help' lists the flags");
     } catch (InvalidOption | IdentityException unusable) {

@@ -19,6 +19,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -53,7 +54,8 @@ class DumpTest {
         .setAnnotations(Annotations.newBuilder().setName("web"))
         .setReplicated(ReplicatedService.newBuilder().setReplicas(1))
         .setTask(TaskSpec.newBuilder().setContainer(
-            ContainerSpec.newBuilder().setImage("host").addEnv("TOKEN=" + SECRET)))).build());
+            ContainerSpec.newBuilder().setImage("host").addEnv("TOKEN=" + SECRET).addArgs("--password=" + SECRET)
+                .putLabels("ofelia.job-exec.backup.environment", "TOKEN=" + SECRET)))).build());
   }
 
   private List<String> dump(String... arguments) {
@@ -68,24 +70,26 @@ class DumpTest {
   }
 
   @Test
-  void logAndObjectsAreShownAndRedactedOnRequest() throws IOException {
+  void logAndObjectsAreRedactedUnlessSecretsAreRequested() throws IOException {
     createSwarmWithObjects();
     swarm.createResource("m1", "example.com/\"Car\"", SECRET);
     assertThatThrownBy(() -> dump("log")).hasMessageContaining("is in use by another process");
     swarm.close();
-    assertThat(dump("object", "service", "--name", "web")).singleElement().asString()
+    assertThat(dump("object", "service", "--name", "web", "--show-secrets")).singleElement().asString()
         .startsWith("{\"type\":\"service\",\"object\":{").contains("\"name\":\"web\"", SECRET);
-    assertThat(dump("object", "resource")).singleElement().asString()
+    assertThat(dump("object", "resource", "--show-secrets")).singleElement().asString()
         .endsWith(",\"kind\":\"car\",\"payload\":{\"@type\":\"example.com/\\\"Car\\\"\",\"value\":\"dG9wc2VjcmV0\"}}}");
-    List<String> log = dump("log");
+    List<String> log = dump("log", "--show-secrets");
     assertThat(log.getFirst()).startsWith("{\"index\":0,\"term\":1,\"kind\":\"members\",\"members\":[\"");
     assertThat(String.join("\n", log))
         .contains("\"change\":\"created\",\"type\":\"cluster\"", SECRET, "caKey", "SWMTKN-", "\"key\":");
     assertThat(dump("log", "--start", "1", "--end", "2")).hasSize(2).first().asString().startsWith("{\"index\":1,");
     for (String subject : List.of("log", "object")) {
-      assertThat(String.join("\n", dump(subject, "--redact"))).contains("\"name\":\"web\"", "\"env\":[\"REDACTED\"]")
+      assertThat(dump(subject, "--redact")).isEqualTo(dump(subject));
+      assertThat(String.join("\n", dump(subject))).contains("\"name\":\"web\"", "\"env\":[\"REDACTED\"]")
           .doesNotContain(SECRET, "dG9wc2VjcmV0", "caKey", "SWMTKN-", "\"key\":");
     }
+    assertThatThrownBy(() -> dump("log", "--redact", "--show-secrets")).hasMessageContaining("cannot be combined");
     assertThatThrownBy(() -> dump("object", "service", "--name", "none")).hasMessage("no matching objects found");
     assertThatThrownBy(() -> dump("object", "thing")).hasMessage("unrecognized object type thing");
     assertThatThrownBy(() -> dump("snapshot")).hasMessageContaining("no snapshot found in ");
@@ -100,6 +104,8 @@ class DumpTest {
         .getUnlockKey(GetUnlockKeyRequest.getDefaultInstance()).getUnlockKey().toByteArray()).text();
     swarm.close();
     assertThatThrownBy(() -> dump("log")).hasMessageContaining("unlock key");
-    assertThat(dump("object", "service", "--unlock-key", key)).singleElement().asString().contains(SECRET);
+    assertThat(dump("object", "service", "--unlock-key", key, "--show-secrets")).singleElement().asString().contains(SECRET);
+    assertThat(dump("object", "service", "--unlock-key-file", Files.writeString(base.resolve("key"), key + "\n").toString()))
+        .singleElement().asString().contains("\"name\":\"web\"");
   }
 }

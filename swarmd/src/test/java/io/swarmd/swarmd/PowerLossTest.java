@@ -162,7 +162,7 @@ class PowerLossTest {
   private String onDisk(Daemon stopped) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     Dump dump = new Dump();
-    new CommandLine(dump).parseArgs("object", "service", "--state-dir", stopped.state().toString());
+    new CommandLine(dump).parseArgs("object", "service", "--show-secrets", "--state-dir", stopped.state().toString());
     dump.run(new PrintStream(out, true, StandardCharsets.UTF_8));
     return out.toString(StandardCharsets.UTF_8);
   }

@@ -69,7 +69,7 @@ class ReleasedDataTest {
   }
 
   private List<String> objects(String node) throws IOException {
-    List<String> arguments = new ArrayList<>(List.of("object", "--state-dir", base.resolve(node).toString()));
+    List<String> arguments = new ArrayList<>(List.of("object", "--show-secrets", "--state-dir", base.resolve(node).toString()));
     arguments.addAll(unlockFlags());
     Dump dump = new Dump();
     new CommandLine(dump).parseArgs(arguments.toArray(String[]::new));

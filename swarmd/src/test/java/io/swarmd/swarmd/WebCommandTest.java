@@ -68,7 +68,7 @@ class WebCommandTest {
     shop = node.output("service", "create", "-d", "--no-resolve-image", "--name", "shop_web", "-e", "A=of-shop", "web:1");
     pay = node.output("service", "create", "-d", "--no-resolve-image", "--name", "pay_web", "-e", "A=of-pay", "web:1");
     await().ignoreExceptions().untilAsserted(() -> assertThat(apply(POLICY)).contains(
-        "this policy disables access without a login at the web UI of alpha, also for admins: use 'swarmctl web'"));
+        "this policy disables the one-time link at the web UI of alpha, also for admins: use 'swarmctl web'"));
   }
 
   @AfterAll
@@ -123,7 +123,7 @@ class WebCommandTest {
   private void logIn() throws IOException {
     String response = openLink();
     cookie = find("Set-Cookie: (\\S+); Path=/; HttpOnly; SameSite=Strict", response);
-    key = find("\"key\":\"(\\w+)", response);
+    key = find("\"key\":\"([\\w-]+)", response);
   }
 
   @Test

@@ -22,8 +22,10 @@ import io.swarmd.api.v1.Team;
 import io.swarmd.dockerapi.login.FakeProvider;
 import io.swarmd.swarmd.flags.Options;
 import io.swarmd.testtools.Ports;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.math.BigInteger;
 import java.net.CookieManager;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -34,9 +36,15 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.KeyStore;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +55,9 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -168,6 +179,30 @@ class WebPageOfManagerTest {
     KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     keys.init(KeyStore.getInstance(authority.file("client.p12").toFile(), PASSWORD.toCharArray()), PASSWORD.toCharArray());
     return keys.getKeyManagers();
+  }
+
+  @Test
+  void streamEndsWhenItsCertificateExpires() throws Exception {
+    KeyPair pair = KeyPairGenerator.getInstance("EC").generateKeyPair();
+    X500Principal name = new X500Principal("CN=brief");
+    byte[] encoded = new JcaX509v3CertificateBuilder(name, BigInteger.ONE, Date.from(Instant.now().minusSeconds(60)),
+        Date.from(Instant.now().plusSeconds(15)), name, pair.getPublic())
+        .build(new JcaContentSignerBuilder("SHA256withECDSA").build(pair.getPrivate())).getEncoded();
+    Path trusted = Files.writeString(base.resolve("brief.pem"),
+        "-----BEGIN CERTIFICATE-----\n" + Base64.getMimeEncoder().encodeToString(encoded) + "\n-----END CERTIFICATE-----\n");
+    KeyStore store = KeyStore.getInstance("JKS");
+    store.load(null, null);
+    store.setKeyEntry("brief", pair.getPrivate(), new char[0],
+        new Certificate[] {CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(encoded))});
+    KeyManagerFactory own = KeyManagerFactory.getInstance("SunX509");
+    own.init(store, new char[0]);
+
+    HttpClient browser = browser(own.getKeyManagers());
+    try (WebUiLauncher _ = WebUiLauncher.of(options("--tlsverify", "--tlscacert", trusted.toString()))) {
+      assertThat(live(browser).until("event: again")).contains("event: whole");
+    } finally {
+      browser.shutdownNow();
+    }
   }
 
   @Test

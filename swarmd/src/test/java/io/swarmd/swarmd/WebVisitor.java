@@ -72,9 +72,22 @@ final class WebVisitor implements AutoCloseable {
     return finished;
   }
 
+  /** Does what the script of the web UI does with a one-time link. */
+  HttpResponse<String> openLink(String link) throws IOException, InterruptedException {
+    String[] pageAndSecret = link.split("#link=", 2);
+    HttpResponse<String> response = post(pageAndSecret[0] + "api/login/link", Map.of("secret", pageAndSecret[1]));
+    key = new JsonMapper().readTree(response.body()).path("key").asText();
+    return response;
+  }
+
+  /** A request in the session of the web UI. */
+  HttpResponse<String> get(String url) throws IOException, InterruptedException {
+    return send(HttpRequest.newBuilder(URI.create(url + "?key=" + key)));
+  }
+
   /** The status of a request in the session of the web UI. */
   int statusAt(String page) throws IOException, InterruptedException {
-    return send(HttpRequest.newBuilder(URI.create(page + "api/admitted?key=" + key))).statusCode();
+    return get(page + "api/admitted").statusCode();
   }
 
   /** The lines of an open page's stream. */

@@ -10,6 +10,7 @@ import io.swarmd.raftstore.sealing.StoredKeyRing;
 import io.swarmd.raftstore.state.StoredState;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.swarmd.flags.SecretFlags;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Parameters;
  */
 @Command(name = "swarmd dump", sortOptions = false, usageHelpAutoWidth = true, description = {
     "Print the state directory of a stopped manager, or a copy of it, as JSON lines.",
-    "Without --redact, the output contains secrets and keys in plain text."})
+    "Secrets, keys, tokens, commands and environment variables are redacted by default."})
 public final class Dump {
 
   /** What to print. */
@@ -45,8 +46,14 @@ public final class Dump {
   @Option(names = "--unlock-key", paramLabel = "KEY", description = "Unlock key of a locked manager")
   String unlockKey = "";
 
-  @Option(names = "--redact", description =
-      "Omit sensitive data: secret and config data, environment variables, driver options, passwords, tokens and keys")
+  @Option(names = "--unlock-key-file", paramLabel = "FILE", description = "File containing the unlock key; - for standard input")
+  String unlockKeyFile;
+
+  @Option(names = "--show-secrets", description =
+      "Also print secret and config data, commands, environment variables, driver options, passwords, tokens and keys")
+  boolean showSecrets;
+
+  @Option(names = "--redact", description = "Omit sensitive data, which is the default")
   boolean redact;
 
   @Option(names = "--start", paramLabel = "INDEX", description = "With log: index of the first entry")
@@ -66,12 +73,16 @@ public final class Dump {
 
   /** @throws IdentityException with one line: no such directory, in use, locked, damaged, nothing found */
   public void run(PrintStream out) {
+    if (redact && showSecrets) {
+      throw new IdentityException("--redact and --show-secrets cannot be combined");
+    }
+    String key = unlockKeyFile == null ? unlockKey : SecretFlags.read("--unlock-key-file", unlockKeyFile);
     if (!Files.isDirectory(stateDirectory)) {
       throw new IdentityException("--state-dir: there is no directory " + stateDirectory);
     }
     try (StateDirectory directory = StateDirectory.open(stateDirectory)) {
-      if (!unlockKey.isEmpty()) {
-        directory.certificates().unlockWith(UnlockKey.parse(unlockKey));
+      if (!key.isEmpty()) {
+        directory.certificates().unlockWith(UnlockKey.parse(key));
       }
       KeyRing keys = new StoredKeyRing(directory.certificates()).load().orElseThrow(() -> new IdentityException(
           "there is no manager's data in " + stateDirectory));
@@ -82,7 +93,7 @@ public final class Dump {
   }
 
   private void show(StoppedManager manager, PrintStream out) throws IOException {
-    Lines lines = Lines.of(redact);
+    Lines lines = Lines.of(!showSecrets);
     switch (subject) {
       case log -> manager.log(entry -> {
         if (entry.index() >= start && entry.index() <= end) {

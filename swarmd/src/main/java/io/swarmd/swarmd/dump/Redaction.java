@@ -6,7 +6,10 @@ import com.google.protobuf.Message;
 import io.swarmd.model.visibility.VisibleFields;
 import java.util.List;
 
-/** Hides all text and bytes of objects that {@link VisibleFields} does not list as public (control sheet, section 20). */
+/**
+ * Hides all text and bytes of objects that {@link VisibleFields} does not list as public, and commands with their output (control
+ * sheet, section 20).
+ */
 final class Redaction {
 
   private static final String REDACTED = "REDACTED";
@@ -19,11 +22,20 @@ final class Redaction {
       if (field.getJavaType() == JavaType.MESSAGE) {
         shown.setField(field, field.isRepeated() ? ((List<?>) value).stream().map(each -> of((Message) each)).toList()
             : of((Message) value));
-      } else if (isText(field) && !VisibleFields.isPublic(field)) {
+      } else if (isText(field) && (!VisibleFields.isPublic(field) || isCommand(object, field))) {
         hide(shown, field);
+      } else if (VisibleFields.isError(field)) {
+        shown.setField(field, VisibleFields.withoutOutput((String) value));
       }
     });
     return shown.build();
+  }
+
+  private static boolean isCommand(Message object, FieldDescriptor field) {
+    if (field.getContainingType().getName().equals("LabelsEntry") && field.getName().equals("value")) {
+      return VisibleFields.isCommandLabel((String) object.getField(field.getContainingType().findFieldByName("key")));
+    }
+    return VisibleFields.isCommand(field);
   }
 
   private static boolean isText(FieldDescriptor field) {

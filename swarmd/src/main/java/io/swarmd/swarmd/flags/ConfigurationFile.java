@@ -8,7 +8,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,8 +26,6 @@ public final class ConfigurationFile {
   private static final Pattern COMMENT = Pattern.compile("(?<=\\h)#");
   private static final Pattern SECOND_FLAG = Pattern.compile("(?<=\\h)--[a-z-]+");
 
-  private static final Set<String> SECRETS = Set.of("--join-token", "--unlock-key", "--restore-key");
-
   private ConfigurationFile() {}
 
   /**
@@ -38,7 +35,7 @@ public final class ConfigurationFile {
    */
   public static List<String> prependTo(Path file, List<String> commandLine) {
     List<String> words = readArguments(file);
-    if (words.stream().anyMatch(word -> SECRETS.contains(word.replaceAll("=.*", "")))) {
+    if (words.stream().anyMatch(word -> SecretFlags.NAMES.contains(word.replaceAll("=.*", "")))) {
       SecretFile.warn("--config-file", file);
     }
     return Stream.concat(words.stream(), commandLine.stream()).toList();
@@ -81,6 +78,9 @@ public final class ConfigurationFile {
     Options alone = parse(location, List.of(word));
     if (alone.help || alone.version || alone.configurationFile != null) {
       throw new InvalidOption(location + flag.group(1) + " is for the command line only");
+    }
+    if (SecretFlags.readsStandardInput(word)) {
+      throw new InvalidOption(location + flag.group(1) + " reads standard input on the command line only");
     }
     return word;
   }

@@ -69,6 +69,10 @@ public final class Options {
       description = "Token for joining the swarm as a worker or manager")
   public String joinToken = "";
 
+  /** {@link SecretFlags} replaces this flag before the node starts. */
+  @Option(names = "--join-token-file", paramLabel = "FILE", description = "File containing the join token; - for standard input")
+  String joinTokenFile;
+
   @Option(names = "--availability", paramLabel = "WORD",
       description = "Availability of a new node: active, pause or drain (default ${DEFAULT-VALUE})")
   String availability = "active";
@@ -152,6 +156,10 @@ public final class Options {
 
   @Option(names = "--unlock-key", paramLabel = "KEY", description = "Unlock key of a locked manager: SWMKEY-1-...")
   String unlockKey = "";
+
+  /** {@link SecretFlags} replaces this flag before the node starts. */
+  @Option(names = "--unlock-key-file", paramLabel = "FILE", description = "File containing the unlock key; - for standard input")
+  String unlockKeyFile;
 
   @Option(names = "--external-ca", paramLabel = "SPEC",
       description = "External CA for a new cluster: protocol=cfssl,url=https://HOST:PORT/PATH; may be repeated")

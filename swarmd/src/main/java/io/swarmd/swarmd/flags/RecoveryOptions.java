@@ -21,6 +21,11 @@ public final class RecoveryOptions {
   @Option(names = "--restore-key", paramLabel = "KEY", description = "Key that decrypts the backup: SWMKEY-1-...")
   String restoreKey = "";
 
+  /** {@link SecretFlags} replaces this flag before the node starts. */
+  @Option(names = "--restore-key-file", paramLabel = "FILE", description =
+      "File containing the key that decrypts the backup; - for standard input")
+  String restoreKeyFile;
+
   @Option(names = "--restore-drill", description =
       "Restore a copy that leaves the original's backups, disks, certificates and alerts alone")
   boolean isDrill;

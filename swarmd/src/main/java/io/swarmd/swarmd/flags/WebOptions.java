@@ -7,6 +7,7 @@ import io.swarmd.model.node.WebLogin;
 import io.swarmd.model.text.SavedText;
 import io.swarmd.web.WebPage;
 import io.swarmd.web.access.Access;
+import io.swarmd.web.access.OneTimeLink;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -28,7 +29,8 @@ public final class WebOptions {
   private static final int MIN_PASSWORD_LENGTH = 8;
 
   @Option(names = "--listen-web", paramLabel = "ADDRESS",
-      description = "Address of a manager's web UI: HOST:PORT, or PORT for loopback only. A non-loopback address needs "
+      description = "Address of a manager's web UI: HOST:PORT, or PORT for loopback only, where the file web-link in the "
+          + "state directory has a one-time link. A non-loopback address needs "
           + "--tlscert, --tlskey and --web-password-file or --web-login, or --tlsverify with --tlscacert")
   String listen = "";
 
@@ -125,7 +127,7 @@ public final class WebOptions {
     }
     if (isLoopback(address)) {
       return new WebPage.Settings(new Listener.Tcp(address.host(), address.port(), Optional.empty()),
-          asked.orElseGet(Access.ThisMachine::new), host, changes, manage);
+          asked.orElseGet(() -> new Access.ThisMachine(new OneTimeLink())), host, changes, manage);
     }
     if (asked.isPresent()) {
       return new WebPage.Settings(new Listener.Tcp(address.host(), address.port(),
@@ -146,7 +148,7 @@ public final class WebOptions {
   }
 
   /** A port without a host means loopback only. */
-  private HostAndPort address() {
+  public HostAndPort address() {
     try {
       return HostAndPort.parse(listen.matches(":?\\d+") ? "127.0.0.1:" + listen.replace(":", "") : listen);
     } catch (IdentityException malformed) {

@@ -21,6 +21,7 @@ import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.Driver;
 import io.swarmd.api.EncryptionKey;
 import io.swarmd.api.GenericRuntimeSpec;
+import io.swarmd.api.HealthConfig;
 import io.swarmd.api.JoinTokens;
 import io.swarmd.api.Resource;
 import io.swarmd.api.RootCA;
@@ -30,6 +31,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
+import io.swarmd.api.TaskStatus;
 import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.UserCA;
 import io.swarmd.model.access.Policy;
@@ -60,6 +62,10 @@ class RedactionTest {
         Resource.newBuilder().setId("kept").setPayload(payload).build(),
         Task.newBuilder().setId("kept").setSpec(task).build(),
         Task.newBuilder().setId("kept").setSpec(plugin).build(),
+        Task.newBuilder().setId("kept").setSpec(TaskSpec.newBuilder().setContainer(ContainerSpec.newBuilder().addCommand(HIDDEN)
+            .addArgs(HIDDEN).setHealthcheck(HealthConfig.newBuilder().addTest(HIDDEN))
+            .putLabels("ofelia.job-exec.save.command", HIDDEN))).build(),
+        Task.newBuilder().setStatus(TaskStatus.newBuilder().setErr("kept: unhealthy container: " + HIDDEN)).build(),
         Service.newBuilder().setId("kept").setSpec(service).setPreviousSpec(service).build(),
         Cluster.newBuilder().setId("kept").setRootCa(RootCA.newBuilder().setCaKey(BYTES)
                 .setJoinTokens(JoinTokens.newBuilder().setManager(HIDDEN))).addUnlockKeys(key)

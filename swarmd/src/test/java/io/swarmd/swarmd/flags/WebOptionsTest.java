@@ -37,8 +37,10 @@ class WebOptionsTest {
   @ParameterizedTest
   @ValueSource(strings = {"8080", ":8080", "127.0.0.1:8080"})
   void barePortMeansLoopback(String address) {
-    assertThat(settings("--listen-web", address)).isEqualTo(new WebPage.Settings(
-        new Listener.Tcp("127.0.0.1", 8080, Optional.empty()), new Access.ThisMachine(), "m1", false));
+    WebPage.Settings settings = settings("--listen-web", address);
+    assertThat(settings.access()).isInstanceOf(Access.ThisMachine.class);
+    assertThat(settings).isEqualTo(new WebPage.Settings(
+        new Listener.Tcp("127.0.0.1", 8080, Optional.empty()), settings.access(), "m1", false));
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.swarmd.proto.CallingUser;
 import io.swarmd.web.access.Access;
 import io.swarmd.web.access.OneTimeLink;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -18,6 +19,8 @@ public record ClientPage(WebPage page, String link) implements AutoCloseable {
 
   /** Not "localhost": another user could listen on the same port of its IPv6 address. */
   private static final String LOOPBACK = "127.0.0.1";
+  /** Cookies of earlier runs would otherwise pile up. */
+  private static final Duration SESSION_LIFETIME = Duration.ofDays(7);
 
   /**
    * Starts the server.
@@ -26,7 +29,7 @@ public record ClientPage(WebPage page, String link) implements AutoCloseable {
    * @param port 0 for any free one
    */
   public static ClientPage start(Channel manager, String name, int port) throws IOException {
-    OneTimeLink link = new OneTimeLink();
+    OneTimeLink link = new OneTimeLink(SESSION_LIFETIME);
     Optional<Channel> channel = Optional.of(ClientInterceptors.intercept(manager, CallingUser.sendingNone()));
     Listener listener = new Listener.Tcp(LOOPBACK, port, Optional.empty());
     WebPage page = WebPage.start(new WebPage.Settings(listener, new Access.Client(link), name, true, true), () -> channel);

@@ -10,6 +10,7 @@ import io.swarmd.api.v1.RollBackStackRequest;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.dockerapi.http.HttpEndpoint.Listener;
 import io.swarmd.web.access.Access;
+import io.swarmd.web.access.OneTimeLink;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
@@ -30,9 +31,10 @@ class StackRevisionsApiTest {
 
   private void serve(boolean changes) throws IOException {
     manager = new FakeManager();
-    page = WebPage.start(new WebPage.Settings(new Listener.Tcp("127.0.0.1", 0, Optional.empty()), new Access.ThisMachine(), "m1",
-        changes), manager::channel);
-    visitor = new TestClient(client, "http://127.0.0.1:" + page.port() + "/api/");
+    OneTimeLink link = new OneTimeLink();
+    page = WebPage.start(new WebPage.Settings(new Listener.Tcp("127.0.0.1", 0, Optional.empty()), new Access.ThisMachine(link),
+        "m1", changes), manager::channel);
+    visitor = new TestClient(client, "http://127.0.0.1:" + page.port() + "/api/").opens(link);
   }
 
   private void serveFailedDeploy(boolean changes) throws IOException {

@@ -2,6 +2,8 @@ package io.swarmd.web;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.swarmd.testtools.Waits;
+import io.swarmd.web.access.OneTimeLink;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -13,6 +15,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.util.Scanner;
+import java.util.concurrent.CompletableFuture;
 
 /** An HTTP client that reads the page's API as a browser does. */
 final class TestClient {
@@ -21,10 +24,37 @@ final class TestClient {
 
   private final HttpClient client;
   private final String address;
+  private String cookie = "";
+  private String key = "";
 
   TestClient(HttpClient client, String address) {
     this.client = client;
     this.address = address;
+  }
+
+  /** Does what the page does with a link. Further requests are in its session. */
+  TestClient opens(OneTimeLink link) throws IOException {
+    return logIn("/api/login/link", "{\"secret\":\"" + link.fragment().split("=", 2)[1] + "\"}");
+  }
+
+  TestClient logsIn(String password) throws IOException {
+    return logIn("/api/login", "{\"password\":\"" + password + "\"}");
+  }
+
+  private TestClient logIn(String path, String body) throws IOException {
+    HttpResponse<String> response = client.sendAsync(HttpRequest.newBuilder(URI.create(address).resolve(path))
+        .header("Content-Type", "application/json").POST(BodyPublishers.ofString(body)).build(), BodyHandlers.ofString()).join();
+    cookie = response.headers().firstValue("Set-Cookie").orElseThrow().split(";", 2)[0];
+    key = JSON.readTree(response.body()).path("key").asText();
+    return this;
+  }
+
+  String cookie() {
+    return cookie;
+  }
+
+  private String withKey(String path) {
+    return key.isEmpty() ? path : path + (path.contains("?") ? "&" : "?") + "key=" + key;
   }
 
   HttpResponse<String> get(String path, String... headers) throws IOException, InterruptedException {
@@ -41,21 +71,28 @@ final class TestClient {
   }
 
   private HttpRequest.Builder request(String path, String... headers) {
-    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(address + path));
+    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(address + withKey(path)));
+    if (!cookie.isEmpty()) {
+      request.header("Cookie", cookie);
+    }
     return headers.length == 0 ? request : request.headers(headers);
   }
 
   /** Returns the response head for a request with any {@code Host} header. */
-  static String requestWithHost(int port, String path, String host) throws IOException {
+  String requestWithHost(int port, String path, String host) throws IOException {
     try (Socket socket = new Socket("127.0.0.1", port)) {
-      socket.getOutputStream().write(("GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n")
-          .getBytes(StandardCharsets.UTF_8));
+      socket.getOutputStream().write(("GET " + withKey(path) + " HTTP/1.1\r\nHost: " + host + "\r\nCookie: " + cookie
+          + "\r\nConnection: close\r\n\r\n").getBytes(StandardCharsets.UTF_8));
       return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 
   Events follow(String after) throws IOException, InterruptedException {
-    return new Events(client.send(request("/api/live?after=" + after).build(), BodyHandlers.ofInputStream()).body());
+    return stream("/api/live?after=" + after);
+  }
+
+  Events stream(String path) throws IOException, InterruptedException {
+    return new Events(client.send(request(path).build(), BodyHandlers.ofInputStream()).body());
   }
 
   /** A server-sent event. */
@@ -108,6 +145,13 @@ final class TestClient {
         event = next();
       }
       return event;
+    }
+
+    /** Reads until the server ends the stream. */
+    void awaitEnd() {
+      CompletableFuture<Void> end =
+          CompletableFuture.runAsync(() -> lines.forEachRemaining(_ -> { }), Thread::startVirtualThread);
+      Waits.await("the stream ends").until(end::isDone);
     }
 
     @Override

@@ -88,6 +88,8 @@ class WebApiTest {
     logIn(true, true);
     String edit = "'service':'s1','set':{'A':'hidden'},'remove':['B']";
     assertThat(post("plans/edit", edit + ",'cpus':'-1'")).startsWith("400").contains("cpus: ");
+    assertThat(get("services/s1/settings")).contains("'version':7");
+    assertThat(post("plans/edit", edit + ",'seen':6")).startsWith("409").contains("after this form was opened");
     assertThat(post("actions/edit", edit + ",'seen':6")).startsWith("409");
     assertThat(post("actions/edit", edit + ",'seen':7")).startsWith("200");
     manager.respond(ChangePlan.newBuilder().setRefusal("no such image").build());

@@ -21,6 +21,7 @@ import io.swarmd.model.node.DiskLabels;
 import io.swarmd.web.TestClient.Event;
 import io.swarmd.web.TestClient.Events;
 import io.swarmd.web.access.Access;
+import io.swarmd.web.access.OneTimeLink;
 import io.swarmd.web.entry.ServiceEntry;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -44,6 +45,7 @@ class WebPageTest {
   private final Service web = TestObjects.service("s1", "shop_web", 1);
   private final Task first = TestObjects.task("t1", web, 1, "m1", TaskState.RUNNING);
   private final HttpClient client = HttpClient.newHttpClient();
+  private final OneTimeLink link = new OneTimeLink();
   private FakeManager manager;
   private WebPage page;
   private TestClient visitor;
@@ -56,13 +58,18 @@ class WebPageTest {
   }
 
   private void serve(boolean changes) throws IOException {
-    serve(changes, new Access.ThisMachine());
+    serve(changes, new Access.ThisMachine(link));
+    visitor.opens(link);
   }
 
   private void serve(boolean changes, Access access) throws IOException {
     page = WebPage.start(new WebPage.Settings(new Listener.Tcp("127.0.0.1", 0, Optional.empty()), access, "m1", changes),
         manager::channel, Duration.ofMillis(200));
-    visitor = new TestClient(client, "http://127.0.0.1:" + page.port());
+    visitor = newBrowser();
+  }
+
+  private TestClient newBrowser() {
+    return new TestClient(client, "http://127.0.0.1:" + page.port());
   }
 
   @AfterEach
@@ -124,6 +131,60 @@ class WebPageTest {
     manager.reconnect();
     manager.remove(Policy.ID);
     assertThat(visitor.get("/api/admitted").statusCode()).isEqualTo(200);
+  }
+
+  @Test
+  void otherLocalUsersNeitherReadNorChange() throws Exception {
+    page.close();
+    serve(true);
+    TestClient other = newBrowser();
+    for (String path : List.of("changes", "logs?stack=shop", "usage", "admitted")) {
+      assertThat(other.get("/api/" + path).body()).as(path).contains("one-time link", "/var/lib/swarmd/web-link");
+    }
+    assertThat(other.post("/api/nodes/m2/availability", "{\"availability\":\"drain\"}").statusCode()).isEqualTo(403);
+    assertThat(other.post("/api/login/link", "{}").statusCode()).isEqualTo(403);
+    assertThat(other.get("/api/changes", "Cookie", visitor.cookie()).statusCode()).as("only the cookie").isEqualTo(403);
+  }
+
+  private static List<Events> openStreams(TestClient browser) throws Exception {
+    List<Events> streams = List.of(browser.follow(""), browser.stream("/api/services/s1/logs"),
+        browser.stream("/api/tasks/t1/logs"));
+    for (Events events : streams) {
+      assertThat(events.next().kind()).isIn("whole", "begin");
+    }
+    return streams;
+  }
+
+  private void assertLogoutEndsOnlyItsStreams(TestClient leaving, TestClient staying) throws Exception {
+    List<Events> streams = openStreams(leaving);
+    try (Events other = staying.follow("")) {
+      until(other, "t1");
+      assertThat(leaving.post("/api/logout", "{}").statusCode()).isEqualTo(200);
+      streams.forEach(Events::awaitEnd);
+      manager.put(TestObjects.task("t2", web, 2, "m2", TaskState.RUNNING));
+      until(other, "t2");
+    }
+  }
+
+  @Test
+  void logoutEndsTheStreamsOfALink() throws Exception {
+    assertLogoutEndsOnlyItsStreams(visitor, newBrowser().opens(link));
+  }
+
+  @Test
+  void logoutEndsTheStreamsOfAPassword() throws Exception {
+    page.close();
+    serve(false, new Access.Login("long enough"));
+    assertLogoutEndsOnlyItsStreams(visitor.logsIn("long enough"), newBrowser().logsIn("long enough"));
+  }
+
+  @Test
+  void streamsEndWhenTheirSessionExpires() throws Exception {
+    page.close();
+    OneTimeLink brief = new OneTimeLink(Duration.ofSeconds(6));
+    serve(false, new Access.ThisMachine(brief));
+    openStreams(visitor.opens(brief)).forEach(Events::awaitEnd);
+    await().untilAsserted(() -> assertThat(visitor.get("/api/admitted").statusCode()).isEqualTo(403));
   }
 
   @Test
@@ -305,11 +366,11 @@ class WebPageTest {
   void otherSitesAndHostNamesAreRejected() throws Exception {
     assertThat(visitor.get("/api/admitted", "Sec-Fetch-Site", "cross-site").statusCode()).isEqualTo(403);
     assertThat(visitor.get("/api/admitted", "Sec-Fetch-Site", "same-origin").statusCode()).isEqualTo(200);
-    assertThat(TestClient.requestWithHost(page.port(), "/api/admitted", "evil.example:80")).startsWith("HTTP/1.1 403")
+    assertThat(visitor.requestWithHost(page.port(), "/api/admitted", "evil.example:80")).startsWith("HTTP/1.1 403")
         .contains("open it as localhost");
-    assertThat(TestClient.requestWithHost(page.port(), "/api/admitted", "localhost.evil.example")).startsWith("HTTP/1.1 403");
+    assertThat(visitor.requestWithHost(page.port(), "/api/admitted", "localhost.evil.example")).startsWith("HTTP/1.1 403");
     for (String own : List.of("localhost:1", "127.0.0.1", "[::1]:80")) {
-      assertThat(TestClient.requestWithHost(page.port(), "/api/admitted", own)).as(own).startsWith("HTTP/1.1 200");
+      assertThat(visitor.requestWithHost(page.port(), "/api/admitted", own)).as(own).startsWith("HTTP/1.1 200");
     }
   }
 

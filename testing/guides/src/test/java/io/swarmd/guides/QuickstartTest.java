@@ -12,6 +12,7 @@ import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,19 +57,23 @@ class QuickstartTest {
         List.of("perl", "-MIO::Socket::INET", "-e", "$taken = IO::Socket::INET->new(LocalPort => 24280, Listen => 1); sleep"));
     await("the port is taken").until(() -> machine.run("bash", "-c", ": < /dev/tcp/127.0.0.1/24280").succeeded());
 
-    String page = "http://localhost:24281/";
     String output = quickstart().orFail();
-    assertThat(output).endsWith(WEB_UI + page);
+    String page = link(output);
     assertThat(output).containsSubsequence("stack deploy --wait", "ClassNotFoundException: NoSuchPage", "exit code 255",
         "on worker2: hits_page", "stack history hits", "restored revision").doesNotContain("stops before its new version starts");
     assertThat(output.substring(output.indexOf("The swarm has healed"))).containsPattern("on worker2: hits_page\\S+ answers");
     assertThat(machine.run("curl", "-sf", page).orFail()).contains("<title>");
+    assertThat(machine.run("curl", "-s", page.replaceFirst("#.*", "api/changes")).orFail()).contains("one-time link");
+    assertThat(Files.getPosixFilePermissions(base.resolve("web"))).isEqualTo(PosixFilePermissions.fromString("rwx------"));
     String docker = output.lines().filter(line -> line.startsWith("   docker ")).findFirst().orElseThrow();
     assertThat(machine.run("sh", "-c", docker).orFail()).containsPattern("hits_page .* 4/4")
         .containsPattern("hits_counter .* 1/1");
     assertThat(quickstart("run", "curl", "-s", "http://10.88.0.15:8080/").orFail()).contains(" answers ");
-    assertThat(quickstart("status").orFail()).contains(" hits_page ").endsWith(WEB_UI + page);
-    assertThat(quickstart().orFail()).startsWith("The swarm of the last run is still there").endsWith(WEB_UI + page);
+    assertThat(quickstart("status").orFail()).contains(" hits_page ", WEB_UI + page);
+    assertThat(quickstart().orFail()).startsWith("The swarm of the last run is still there").contains(WEB_UI + page);
+    String[] pageAndSecret = link(quickstart("web").orFail()).split("#link=");
+    assertThat(machine.run("curl", "-s", "-H", "Content-Type: application/json", "-d",
+        "{\"secret\":\"" + pageAndSecret[1] + "\"}", pageAndSecret[0] + "api/login/link").orFail()).contains("\"key\"");
 
     machine.run("bash", "-c", "read -r pid _ < \"$0\"; kill -KILL $pid", base.resolve("web/process").toString()).orFail();
     assertThat(quickstart().text()).contains("is still there, but does not answer");
@@ -97,6 +102,10 @@ class QuickstartTest {
     assertThat(output.exitCode()).isEqualTo(1);
     assertThat(output.text()).contains("set QUICKSTART_DIR to a new directory");
     assertThat(notes).hasContent("mine");
+  }
+
+  private static String link(String output) {
+    return output.lines().filter(line -> line.startsWith(WEB_UI)).findFirst().orElseThrow().substring(WEB_UI.length());
   }
 
   /** Sends SIGINT to the script's process group, as Ctrl-C does. */

@@ -20,6 +20,7 @@ public final class StateDirectory implements AutoCloseable {
 
   private static final String LOCK = "swarmd.lock";
   private static final String BACKUPS = "backups";
+  private static final String WEB_LINK = "web-link";
   static final String CERTIFICATES = "certificates";
 
   private final Path path;
@@ -83,6 +84,11 @@ public final class StateDirectory implements AutoCloseable {
     return directory.resolve("state.json");
   }
 
+  /** The file with the next one-time link of the web UI. It belongs to the daemon, which outlasts its node. */
+  public static Path webLink(Path directory) {
+    return directory.resolve(WEB_LINK);
+  }
+
   /** The agent's task database. */
   public static Path taskDatabase(Path directory) {
     return directory.resolve("worker").resolve("tasks");
@@ -126,7 +132,8 @@ public final class StateDirectory implements AutoCloseable {
     try {
       Directories.deleteTree(path.resolve(CERTIFICATES));
       for (Path child : Directories.children(path)) {
-        if (!child.endsWith(LOCK) && !child.endsWith(BACKUPS) && !child.endsWith(UsedFlags.NAME) && !kept.contains(child)) {
+        if (!child.endsWith(LOCK) && !child.endsWith(BACKUPS) && !child.endsWith(UsedFlags.NAME) && !child.endsWith(WEB_LINK)
+            && !kept.contains(child)) {
           Directories.deleteTree(child);
         }
       }

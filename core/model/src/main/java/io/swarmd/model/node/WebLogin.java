@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /** The ways into a manager's web UI that an access policy can close. Its node reports the name as an engine label. */
 public enum WebLogin {
-  LOCAL("access without a login"),
+  LOCAL("the one-time link"),
   PASSWORD("the password"),
   PROVIDER("the login");
 

@@ -182,6 +182,16 @@ public final class VisibleFields {
     return contains(PUBLIC, field);
   }
 
+  /** Whether this public field holds a command, into which people write passwords. */
+  public static boolean isCommand(FieldDescriptor field) {
+    return contains(NOT_FOR_VIEWERS, field);
+  }
+
+  /** Whether this public field holds an error that needs {@link #withoutOutput}. */
+  public static boolean isError(FieldDescriptor field) {
+    return contains(ERRORS, field);
+  }
+
   /** Whether users of the cluster may see this text or bytes field. */
   static boolean isForUsers(FieldDescriptor field) {
     return isPublic(field) || contains(USERS, field);

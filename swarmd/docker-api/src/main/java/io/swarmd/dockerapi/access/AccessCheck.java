@@ -197,8 +197,7 @@ public final class AccessCheck extends Handler.Abstract {
   /** A login is short so that somebody who has left loses access, also in an open shell. The timer may outlive the connection. */
   private static Optional<Scheduler.Task> closeAtExpiry(Request request, EndPoint client) {
     WeakReference<EndPoint> open = new WeakReference<>(client);
-    return RequestUser.certificates(request).stream().findFirst()
-        .map(own -> Duration.between(Instant.now(), own.getNotAfter().toInstant()))
+    return RequestUser.certificateExpiry(request).map(end -> Duration.between(Instant.now(), end))
         .map(left -> request.getComponents().getScheduler().schedule(
             () -> Optional.ofNullable(open.get()).ifPresent(EndPoint::close), left.toMillis(), TimeUnit.MILLISECONDS));
   }

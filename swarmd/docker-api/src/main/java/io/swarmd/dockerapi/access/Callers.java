@@ -90,10 +90,9 @@ final class Callers {
 
   /** TLS checks expiry only in a full handshake, and a connection or session may outlive a certificate. */
   private static void rejectExpired(Request request) {
-    RequestUser.certificates(request).stream().findFirst().map(own -> own.getNotAfter().toInstant())
-        .filter(Instant.now()::isAfter).ifPresent(end -> {
-          throw new Failure(401, "the client certificate expired at " + end);
-        });
+    RequestUser.certificateExpiry(request).filter(Instant.now()::isAfter).ifPresent(end -> {
+      throw new Failure(401, "the client certificate expired at " + end);
+    });
   }
 
   private static Optional<String> token(Request request) {

@@ -19,16 +19,17 @@ import java.util.regex.Pattern;
  * @param headers by name, in any case
  * @param body an empty object when nothing was sent
  * @param client its IP address; empty on a unix socket
+ * @param certificateExpiry of its certificate; empty if it presented none
  */
 public record Call(String target, ApiVersion version, Map<String, String> variables, Map<String, String> query,
-    Function<String, Optional<String>> headers, JsonNode body, String client) {
+    Function<String, Optional<String>> headers, JsonNode body, String client, Optional<Instant> certificateExpiry) {
 
   private static final Set<String> FALSE = Set.of("", "0", "no", "false", "none");
   private static final Pattern SECONDS = Pattern.compile("-?\\d{1,12}(\\.\\d{1,30})?");
 
   public Call(String target, ApiVersion version, Map<String, String> variables, Map<String, String> query,
       Function<String, Optional<String>> headers, JsonNode body) {
-    this(target, version, variables, query, headers, body, "");
+    this(target, version, variables, query, headers, body, "", Optional.empty());
   }
 
   /** Returns a variable of the path. */

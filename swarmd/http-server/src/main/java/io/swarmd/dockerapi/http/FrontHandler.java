@@ -128,7 +128,7 @@ public final class FrontHandler extends Handler.Abstract {
       return found.handler().answer(new Call(request.getHttpURI().getPathQuery(), version, variables, query,
           name -> header(request, name), found.handler().readsBody()
               ? Body.read(Content.Source.asInputStream(request), kind, deadline(request)) : MissingNode.getInstance(),
-                  RequestUser.address(request)));
+                  RequestUser.address(request), RequestUser.certificateExpiry(request)));
     } catch (Failure refused) {
       return failure(refused);
     } catch (MalformedBodyException malformed) {

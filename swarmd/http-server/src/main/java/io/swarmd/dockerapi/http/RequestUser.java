@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import javax.naming.NamingException;
@@ -78,6 +79,11 @@ public final class RequestUser {
   public static List<X509Certificate> certificates(Request request) {
     EndPoint.SslSessionData tls = endPoint(request).getSslSessionData();
     return tls == null || tls.peerCertificates() == null ? List.of() : List.of(tls.peerCertificates());
+  }
+
+  /** Returns when the client's certificate expires; empty if it presented none. */
+  public static Optional<Instant> certificateExpiry(Request request) {
+    return certificates(request).stream().findFirst().map(own -> own.getNotAfter().toInstant());
   }
 
   /** The CN is the user, and each OU is a group. If there are several CNs, the most specific is used. */

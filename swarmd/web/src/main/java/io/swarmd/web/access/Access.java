@@ -6,11 +6,17 @@ import java.util.function.Predicate;
 /** Configures who may use the web UI. Under an access policy, users need a certificate or a login at the policy's provider. */
 public sealed interface Access {
 
-  /** Everybody on this machine, and everybody who connects through it, for example with an SSH tunnel. */
-  record ThisMachine() implements Access {}
+  /** The browsers that have opened a link on loopback. */
+  sealed interface ByLink extends Access {
+
+    OneTimeLink link();
+  }
+
+  /** Those who can read a manager's link, on its machine or through an SSH tunnel. */
+  record ThisMachine(OneTimeLink link) implements ByLink {}
 
   /** The one browser of a client, which serves the page itself. Managers authenticate its channel, also under a policy. */
-  record Client(OneTimeLink link) implements Access {}
+  record Client(OneTimeLink link) implements ByLink {}
 
   /** Everybody who knows the password. */
   record Login(String password) implements Access {}

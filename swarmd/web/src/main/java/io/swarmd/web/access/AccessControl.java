@@ -26,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.eclipse.jetty.http.HttpCookie;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Handler;
@@ -52,14 +51,15 @@ public final class AccessControl {
    * @param own clients whose calls carry no user
    */
   public static Handler accessFilter(Access access, boolean isSecure, Routes routes, Managers own, WebStreams streams) {
-    Sessions sessions = new Sessions();
+    Sessions sessions = streams.browserSessions();
     if (access instanceof Access.Login(String password)) {
       new LoginRoute(password, isSecure, sessions).routes(routes);
     }
-    if (access instanceof Access.Client(OneTimeLink link)) {
-      routes.post(OneTimeLink.PATH, link::redeem);
-    } else if (!(access instanceof Access.Certificate)) {
-      new ProviderLogin(own, streams, isSecure, sessions).routes(routes);
+    if (access instanceof Access.ByLink byLink) {
+      new LinkLogin(byLink, sessions).routes(routes);
+    }
+    if (!(access instanceof Access.Client || access instanceof Access.Certificate)) {
+      new ProviderLogin(own, streams, isSecure).routes(routes);
     }
     // The browser's EventSource hides why a stream was rejected, so the page queries this route.
     routes.get("/api/admitted", call -> Reply.ok(JsonNodeFactory.instance.objectNode()));
@@ -151,7 +151,7 @@ public final class AccessControl {
           case Access.Certificate _ -> "the web page shows each user what the policy gives to their certificate";
           case Access.Provider _ -> "users of the web page log in at its provider";
           case Access.Login _ -> "the password no longer opens the web page, users log in at the policy's provider";
-          case Access.ThisMachine _ -> "the web page is no longer open to this machine, users log in at the policy's provider";
+          case Access.ThisMachine _ -> "the link no longer opens the web page, users log in at the policy's provider";
         });
       }
     }
@@ -160,7 +160,7 @@ public final class AccessControl {
       if (CrossOriginGuard.isCrossOrigin(request.getHeaders())) {
         return Rejection.forbidden("cross-site requests are not allowed");
       }
-      return (access instanceof Access.ThisMachine || access instanceof Access.Client) && !hasLocalHostName(request)
+      return access instanceof Access.ByLink && !hasLocalHostName(request)
           ? Rejection.forbidden("this page is local only: open it as localhost") : Optional.empty();
     }
 
@@ -173,19 +173,28 @@ public final class AccessControl {
     private Optional<Rejection> withoutPolicy(Request request) {
       RequestUser.set(request, namedUser(request));
       return switch (access) {
-        case Access.Certificate _, Access.ThisMachine _ -> Optional.empty();
-        case Access.Client(OneTimeLink link) ->
-            OneTimeLink.PATH.equals(Request.getPathInContext(request)) || link.admits(cookies(request), key(request))
-                ? Optional.empty() : Rejection.forbidden("open the link that swarmctl web prints; each link works once");
+        case Access.Certificate _ -> checkExpiry(request);
+        case Access.ByLink byLink -> checkLink(request, new LinkLogin(byLink, sessions));
         case Access.Provider _ -> Rejection.forbidden("this page is for the users of an access policy, and the swarm has none");
         case Access.Login _ -> LoginRoute.PATH.equals(Request.getPathInContext(request)) || isLoggedIn(request)
             ? Optional.empty() : Optional.of(new Rejection(401, "log in first", false));
       };
     }
 
+    private static Optional<Rejection> checkLink(Request request, LinkLogin login) {
+      return LinkLogin.PATH.equals(Request.getPathInContext(request)) || login.admits(cookies(request), key(request))
+          ? Optional.empty() : Rejection.forbidden("open this page with a one-time link: " + login.advice());
+    }
+
+    /** A connection can outlast its certificate. */
+    private static Optional<Rejection> checkExpiry(Request request) {
+      Instant now = Instant.now();
+      return RequestUser.certificateExpiry(request).filter(now::isAfter).isPresent()
+          ? Rejection.forbidden("your certificate has expired") : Optional.empty();
+    }
+
     /**
-     * Sets the request's user (docs/reference/teams/web-ui.md, 6.1). Neither the password nor an account on this machine names
-     * one.
+     * Sets the request's user (docs/reference/teams/web-ui.md, 6.1). Neither the password nor a link names one.
      */
     private Optional<Rejection> underPolicy(Request request, Policy policy) {
       String path = Request.getPathInContext(request);
@@ -200,10 +209,10 @@ public final class AccessControl {
         if (!isOfUsers.test(chain)) {
           user = User.newBuilder().setWay(User.Way.VIEWER_LISTENER).setName(user.getName()).build();
         }
-        // A connection can outlast its certificate.
-        if (Instant.now().isAfter(chain[0].getNotAfter().toInstant())) {
+        Optional<Rejection> expired = checkExpiry(request);
+        if (expired.isPresent()) {
           RequestUser.set(request, user);
-          return Rejection.forbidden("your certificate has expired");
+          return expired;
         }
       } else if (!policy.message().hasOidc()) {
         return Rejection.forbidden("the swarm has an access policy, so this page must know its users: "
@@ -266,8 +275,7 @@ public final class AccessControl {
     }
 
     private boolean isLoggedIn(Request request) {
-      return Request.getCookies(request).stream().filter(cookie -> cookie.getName().equals(sessions.cookie()))
-          .map(HttpCookie::getValue).anyMatch(ticket -> sessions.isValid(ticket, Instant.now()));
+      return sessions.isValid(sessions.ticket(cookies(request)), Instant.now());
     }
   }
 

@@ -55,13 +55,11 @@ final class ProviderLogin {
   private final Managers managers;
   private final WebStreams streams;
   private final boolean isSecure;
-  private final Sessions passwordSessions;
   private final Sessions signatures = new Sessions();
   private final Semaphore permits = new Semaphore(MAX_CONCURRENT, true);
 
   /** @param managers clients whose calls carry no user */
-  ProviderLogin(Managers managers, WebStreams streams, boolean isSecure, Sessions passwordSessions) {
-    this.passwordSessions = passwordSessions;
+  ProviderLogin(Managers managers, WebStreams streams, boolean isSecure) {
     this.managers = managers;
     this.streams = streams;
     this.isSecure = isSecure;
@@ -209,10 +207,8 @@ final class ProviderLogin {
   }
 
   private Reply logOut(Call call) {
-    passwordSessions.end(UserSessions.value(call.header("Cookie"), passwordSessions.cookie()), Instant.now());
-    UserSessions sessions = streams.sessions();
-    sessions.end(sessions.ticket(call));
-    return new Reply.Text(200, "", cookie(sessions.cookie(), "", Duration.ZERO));
+    streams.logOut(call);
+    return new Reply.Text(200, "", cookie(streams.sessions().cookie(), "", Duration.ZERO));
   }
 
   private Map<String, String> cookie(String name, String value, Duration lifetime) {

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -26,10 +27,16 @@ final class Sessions {
 
   private final SecretKeySpec key;
   private final String cookie;
+  private final Duration lifetime;
   private final AtomicLong count = new AtomicLong();
   private final Set<String> loggedOut = ConcurrentHashMap.newKeySet();
 
   Sessions() {
+    this(MAX_AGE);
+  }
+
+  Sessions(Duration lifetime) {
+    this.lifetime = lifetime;
     byte[] random = new byte[KEY_BYTES];
     new SecureRandom().nextBytes(random);
     key = new SecretKeySpec(random, ALGORITHM);
@@ -44,8 +51,13 @@ final class Sessions {
     return cookie;
   }
 
+  /** Returns the ticket in a {@code Cookie} header, or an empty text. */
+  String ticket(Optional<String> header) {
+    return UserSessions.value(header, cookie);
+  }
+
   String begin(Instant now) {
-    String session = now.plus(MAX_AGE).getEpochSecond() + "-" + count.incrementAndGet();
+    String session = now.plus(lifetime).getEpochSecond() + "-" + count.incrementAndGet();
     return session + "." + sign(session);
   }
 
@@ -64,7 +76,12 @@ final class Sessions {
   }
 
   private static boolean hasExpired(String ticket, Instant now) {
-    return now.getEpochSecond() >= Long.parseLong(ticket.substring(0, ticket.indexOf('-')));
+    return !now.isBefore(expiry(ticket));
+  }
+
+  /** @param ticket one that {@link #begin} has returned */
+  static Instant expiry(String ticket) {
+    return Instant.ofEpochSecond(Long.parseLong(ticket.substring(0, ticket.indexOf('-'))));
   }
 
   /** The header that gives a browser a cookie which scripts cannot read, and other sites cannot send. */

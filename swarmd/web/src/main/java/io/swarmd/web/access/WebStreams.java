@@ -19,19 +19,21 @@ import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.model.access.Policy;
 import io.swarmd.proto.AuditReporter;
 import io.swarmd.proto.CallingUser;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Tracks the access policy and the open streams of browsers, and ends a stream when the policy changes or its user logs out
- * (docs/reference/teams/web-ui.md, 6.3). The policy comes from the manager's own copy, so the web UI needs no leader.
+ * Tracks the access policy and the open streams of browsers, and ends a stream when the policy changes or its session
+ * ends (docs/reference/teams/web-ui.md, 6.3). The policy comes from the manager's own copy, so the web UI needs no leader.
  * Thread-safe.
  */
 public final class WebStreams implements AutoCloseable {
@@ -46,6 +48,9 @@ public final class WebStreams implements AutoCloseable {
   /** Of a page that a client serves. It may neither read the policy nor write the audit log, so managers do both. */
   private final Optional<ChannelUser> client;
   private final UserSessions sessions = new UserSessions(ticket -> end(stream -> stream.ticket.equals(ticket)));
+  /** Of a password or a link. */
+  private final Sessions browserSessions;
+  private final boolean hasBrowserSessions;
   private final Set<OpenStream> streams = ConcurrentHashMap.newKeySet();
   private volatile Optional<Policy> last = Optional.empty();
   /** Runs only while there are streams. */
@@ -58,10 +63,27 @@ public final class WebStreams implements AutoCloseable {
   public WebStreams(Managers managers, Access access) {
     this.managers = managers;
     this.client = access instanceof Access.Client ? Optional.of(new ChannelUser(managers)) : Optional.empty();
+    this.browserSessions =
+        access instanceof Access.ByLink byLink ? new Sessions(byLink.link().sessionLifetime()) : new Sessions();
+    this.hasBrowserSessions = access instanceof Access.ByLink || access instanceof Access.Login;
   }
 
   UserSessions sessions() {
     return sessions;
+  }
+
+  Sessions browserSessions() {
+    return browserSessions;
+  }
+
+  /** Ends the sessions of a request, and their streams. */
+  void logOut(Call call) {
+    sessions.end(sessions.ticket(call));
+    String ticket = browserSessions.ticket(call.header("Cookie"));
+    if (browserSessions.isValid(ticket, Instant.now())) {
+      browserSessions.end(ticket, Instant.now());
+      end(stream -> stream.ticket.equals(ticket));
+    }
   }
 
   /**
@@ -128,12 +150,18 @@ public final class WebStreams implements AutoCloseable {
   /** Registers a stream of the request that this thread serves; empty if its user has just lost access. */
   public Optional<OpenStream> open(Call call) {
     try {
-      OpenStream stream = new OpenStream(current(), sessions.ticket(call));
+      WebCaller caller = current();
+      OpenStream stream = new OpenStream(caller,
+          isOfBrowserSession(caller) ? browserSessions.ticket(call.header("Cookie")) : sessions.ticket(call));
       add(stream);
       // A change before the line above has not ended this stream.
       try {
-        if (current().rules().equals(stream.caller.rules()) && (stream.caller.user().getWay() != User.Way.OIDC
-            || sessions.user(stream.ticket, stream.caller.policy().orElseThrow(), Instant.now()).isPresent())) {
+        if (current().rules().equals(stream.caller.rules()) && isLoggedIn(stream)) {
+          // A session of the provider has its own timer.
+          if (isOfBrowserSession(caller)) {
+            stream.endAt(Sessions.expiry(stream.ticket));
+          }
+          call.certificateExpiry().ifPresent(stream::endAt);
           return Optional.of(stream);
         }
       } catch (Failure changed) {
@@ -144,6 +172,17 @@ public final class WebStreams implements AutoCloseable {
     } catch (Failure changed) {
       return Optional.empty();
     }
+  }
+
+  private boolean isOfBrowserSession(WebCaller caller) {
+    return hasBrowserSessions && caller.user().getWay() != User.Way.OIDC;
+  }
+
+  private boolean isLoggedIn(OpenStream stream) {
+    if (stream.caller.user().getWay() == User.Way.OIDC) {
+      return sessions.user(stream.ticket, stream.caller.policy().orElseThrow(), Instant.now()).isPresent();
+    }
+    return !hasBrowserSessions || browserSessions.isValid(stream.ticket, Instant.now());
   }
 
   private synchronized void add(OpenStream stream) {
@@ -212,6 +251,13 @@ public final class WebStreams implements AutoCloseable {
     private OpenStream(WebCaller caller, String ticket) {
       this.caller = caller;
       this.ticket = ticket;
+    }
+
+    private void endAt(Instant expiry) {
+      CompletableFuture<Boolean> timer = new CompletableFuture<>();
+      context.addListener(_ -> timer.cancel(false), Runnable::run);
+      var _ = timer.completeOnTimeout(true, Duration.between(Instant.now(), expiry).toMillis(), TimeUnit.MILLISECONDS)
+          .thenRun(() -> context.cancel(null));
     }
 
     public WebCaller caller() {

@@ -51,7 +51,12 @@ public record ActionRoutes(Managers managers, Permissions permissions) {
       if (!isPlainDrain(name, call)) {
         permissions.require(level(name, call), call);
       }
-      return describe(read.apply(call));
+      Action action = read.apply(call);
+      // A form sends the version that it was filled from.
+      if (new Fields(call.body()).has("seen") && isOutdated(action, call)) {
+        throw new Failure(409, "The " + action.kind() + " was changed after this form was opened. Cancel, and open it again.");
+      }
+      return describe(action);
     }));
     routes.post("/api/actions/" + name, new ManagerCallHandler(call -> {
       Permissions.Level level = level(name, call);
@@ -86,8 +91,12 @@ public record ActionRoutes(Managers managers, Permissions permissions) {
     return withTexts(withTexts(answer, "changes", plan.getChangesList()), "warnings", plan.getWarningsList());
   }
 
+  private static boolean isOutdated(Action action, Call call) {
+    return action.seen().isPresent() && action.seen().getAsLong() != new Fields(call.body()).number("seen", 0, Long.MAX_VALUE);
+  }
+
   private ObjectNode apply(Action action, Permissions.Level level, Call call) {
-    if (action.seen().isPresent() && action.seen().getAsLong() != new Fields(call.body()).number("seen", 0, Long.MAX_VALUE)) {
+    if (isOutdated(action, call)) {
       throw Action.changedMeanwhile(action.kind());
     }
     String refusal = plan(action).getRefusal();

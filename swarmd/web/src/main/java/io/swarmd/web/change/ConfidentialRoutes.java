@@ -9,6 +9,7 @@ import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.ManagerStatus;
 import io.swarmd.api.Node;
 import io.swarmd.api.Resources;
+import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.dockerapi.cluster.Managers;
@@ -28,19 +29,21 @@ public record ConfidentialRoutes(Managers managers, Permissions permissions) {
         .post("/api/join", new ManagerCallHandler(this::join));
   }
 
-  private ServiceSpec ownedSpec(Call call) {
+  private Service ownedService(Call call) {
     permissions.require(Permissions.Level.MANAGE, call);
-    ServiceSpec spec = ChangeRoutes.service(managers, call.variable("id")).getSpec();
-    permissions.requireOwner(spec.getAnnotations(), call);
-    return spec;
+    Service service = ChangeRoutes.service(managers, call.variable("id"));
+    permissions.requireOwner(service.getSpec().getAnnotations(), call);
+    return service;
   }
 
   private ObjectNode settings(Call call) {
-    TaskSpec task = ownedSpec(call).getTask();
+    Service service = ownedService(call);
+    TaskSpec task = service.getSpec().getTask();
     Resources limits = task.getResources().getLimits();
     // With the digest in the field, a new tag would still select the old image.
     String image = task.getContainer().getImage().replaceFirst("(:[\\w.-]+)@sha256:.*", "$1");
-    ObjectNode answer = JsonNodeFactory.instance.objectNode().put("image", image)
+    ObjectNode answer = JsonNodeFactory.instance.objectNode().put("version", service.getSpecVersion().getIndex())
+        .put("image", image)
         .put("cpus", limits.getNanoCpus() == 0 ? "" : Amounts.cpus(limits.getNanoCpus()))
         .put("memory", limits.getMemoryBytes() == 0 ? "" : Amounts.compactBytes(limits.getMemoryBytes()));
     task.getContainer().getEnvList().stream().map(ServiceEdit::nameOf).distinct().forEach(answer.putArray("variables")::add);
@@ -48,7 +51,7 @@ public record ConfidentialRoutes(Managers managers, Permissions permissions) {
   }
 
   private ObjectNode reveal(Call call) {
-    ServiceSpec spec = ownedSpec(call);
+    ServiceSpec spec = ownedService(call).getSpec();
     permissions.audit(call, "service", spec.getAnnotations(), "revealed its variables");
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     ObjectNode variables = answer.putObject("variables");

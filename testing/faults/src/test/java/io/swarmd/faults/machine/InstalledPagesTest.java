@@ -178,7 +178,9 @@ class InstalledPagesTest {
     awaitOutput(LAPTOP, "cat ~me/link; curl -s $(grep ^http ~me/link)", "<title>swarmd</title>");
     restartWith(page.block("existing flags"));
     onLaptop(page.block("ssh -L").strip().replace("MANAGER", "-fN root@manager1 > /dev/null 2>&1"));
-    assertThat(onLaptop(status + "localhost:8080/api/routes")).isEqualTo("200");
+    assertThat(onLaptop(status + "localhost:8080/api/routes")).isEqualTo("403");
+    String secret = MANAGER.run(page.block("web-link").replace("sudo ", "")).strip().split("#link=")[1];
+    assertThat(onLaptop(status + "--json '{\"secret\": \"" + secret + "\"}' localhost:8080/api/login/link")).isEqualTo("200");
     restartWith(page.block("--web-manage"));
     assertThat(onLaptop(status + "localhost:8080/api/routes")).isEqualTo("401");
     for (String authentication : List.of("server-key.pem --web-password-file", "--web-login")) {

@@ -22,6 +22,7 @@ import io.swarmd.web.TestObjects;
 import io.swarmd.web.TestRevisions;
 import io.swarmd.web.WebPage;
 import io.swarmd.web.access.Access;
+import io.swarmd.web.access.OneTimeLink;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -49,6 +50,7 @@ class PageInBrowserTest {
   private static Browser browser;
 
   private final Service harmful = TestObjects.service("harmful", HARMFUL, 2);
+  private final OneTimeLink link = new OneTimeLink();
   private FakeManager manager;
   private WebPage page;
   private WebUser user;
@@ -74,11 +76,16 @@ class PageInBrowserTest {
         TestObjects.failed("harmful3", harmful, 1, "w2", "\u001b[31mred\u202eder\rno " + "a-name-without-end/".repeat(20), 60));
     report(Stream.of(pending(harmful).setTaskId("harmful3")));
     manager.respond(ChangePlan.newBuilder().addChanges("2 tasks are stopped").build());
-    serve(new Access.ThisMachine());
+    serve(new Access.ThisMachine(link));
+    user.opensLink(link.fragment());
   }
 
   private void serve(Access access) throws IOException {
-    page = WebPage.start(new WebPage.Settings(new Listener.Tcp("127.0.0.1", 0, Optional.empty()), access, "m1", true, false),
+    serve(access, false);
+  }
+
+  private void serve(Access access, boolean manage) throws IOException {
+    page = WebPage.start(new WebPage.Settings(new Listener.Tcp("127.0.0.1", 0, Optional.empty()), access, "m1", true, manage),
         manager::channel);
     user = new WebUser(browser, "http://localhost:" + page.port());
     user.usesDesktop();
@@ -211,6 +218,33 @@ class PageInBrowserTest {
   }
 
   @Test
+  void everyFormRejectsAChangeMadeSinceItWasOpened() throws IOException {
+    page.close();
+    serve(new Access.Login("long enough"), true);
+    user.opens("service/harmful").fills("Password", "long enough").pressesEnter();
+
+    user.clicks("Edit").fills("Image", "shop:mine");
+    reviewAfterOtherChange(1);
+    user.clicks("Scale").fills("Replicas", "5");
+    reviewAfterOtherChange(2);
+    user.clicks("Scale").clicks("Autoscaling\u2026").fills("Max replicas", "5");
+    reviewAfterOtherChange(3);
+    assertThat(manager.serviceUpdates()).isEmpty();
+
+    user.clicks("Edit").fills("Image", "shop:mine").clicks("Review").clicks("Update service").sees("Dismiss");
+    assertThat(manager.serviceUpdates()).singleElement()
+        .matches(update -> update.getSpec().getTask().getContainer().getImage().equals("shop:mine"));
+  }
+
+  private void reviewAfterOtherChange(int number) {
+    Service.Builder changed = harmful.toBuilder();
+    changed.getSpecVersionBuilder().setIndex(harmful.getSpecVersion().getIndex() + number);
+    changed.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage("shop:theirs" + number);
+    manager.put(changed.build());
+    user.sees("shop:theirs" + number).clicks("Review").sees("changed after this form was opened").clicks("Cancel");
+  }
+
+  @Test
   void keyboardLogsInSearchesAndSorts() throws IOException {
     page.close();
     serve(new Access.Login("at three in the morning"));
@@ -231,7 +265,8 @@ class PageInBrowserTest {
     try (Browser other = Browser.start(List.of())) {
       for (int window = 0; window < 8; window++) {
         other.newWindow();
-        new WebUser(other, user.origin()).opens("service/harmful/logs").sees("Download", "listening on port 80");
+        new WebUser(other, user.origin()).opensLink(link.fragment()).opens("service/harmful/logs")
+            .sees("Download", "listening on port 80");
       }
     }
   }

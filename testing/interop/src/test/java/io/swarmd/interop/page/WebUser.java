@@ -31,6 +31,12 @@ public record WebUser(Browser browser, String origin) {
     return this;
   }
 
+  /** @param fragment of a one-time link */
+  public WebUser opensLink(String fragment) {
+    browser.open(origin + "/" + fragment);
+    return sees("Overview");
+  }
+
   public WebUser sees(String... texts) {
     return checks(text -> assertThat(text).contains(texts));
   }

@@ -17,7 +17,7 @@ import {dialogButtons, inputField, openDialog} from './dialog.js';
  * @property {string} verb
  * @property {string} subject
  * @property {() => object} body
- * @property {() => unknown} [form]
+ * @property {{version: number, view: () => unknown}} [form] with the version of the object that it was filled from
  * @property {string} [applyLabel] if it is not the verb
  * @property {boolean} [isDestructive] the user has to type the subject
  * @property {boolean} [isPreview] the user may only see the plan
@@ -56,7 +56,7 @@ class Confirmation {
   }
 
   async review() {
-    this.body = this.action.body();
+    this.body = {...this.action.body(), seen: this.action.form?.version};
     this.plan = await request(`plans/${this.action.name}`, this.body);
   }
 
@@ -95,7 +95,7 @@ class Confirmation {
       event.preventDefault();
       this.run(() => this.review());
     };
-    return html`<form @submit=${onSubmit}>${this.action.form?.()}${notice('critical', this.error)}
+    return html`<form @submit=${onSubmit}>${this.action.form?.view()}${notice('critical', this.error)}
       ${dialogButtons(html`<button class="primary" ?disabled=${this.isBusy}>${this.isBusy ? 'Planning…' : 'Review'}</button>`)}
     </form>`;
   }

@@ -75,18 +75,18 @@ function typedValues(variables) {
 
 /** @param {Service} service */
 export async function editService(service) {
-  /** @type {{image: string, cpus: string, memory: string, variables: string[]}} */
+  /** @type {{version: number, image: string, cpus: string, memory: string, variables: string[]}} */
   const stored = await request(`services/${service.id}/settings`);
   const values = {image: stored.image, cpus: stored.cpus, memory: stored.memory};
   /** @type {Variable[]} */
   const variables = stored.variables.map(name => ({name}));
   const editor = variableEditor(service, variables);
   const changed = (/** @type {keyof typeof values} */ key) => (values[key] === stored[key] ? undefined : values[key].trim());
+  const view = () => html`${inputField('Image', values, 'image', {required: true})}${editor()}<div class="fields">
+    ${inputField('CPU limit', values, 'cpus', {placeholder: 'none, or 0.5'})}
+    ${inputField('Memory limit', values, 'memory', {placeholder: 'none, or 512M'})}</div>`;
   confirmAction({
-    name: 'edit', verb: 'Edit', applyLabel: 'Update service', subject: service.name,
-    form: () => html`${inputField('Image', values, 'image', {required: true})}${editor()}<div class="fields">
-      ${inputField('CPU limit', values, 'cpus', {placeholder: 'none, or 0.5'})}
-      ${inputField('Memory limit', values, 'memory', {placeholder: 'none, or 512M'})}</div>`,
+    name: 'edit', verb: 'Edit', applyLabel: 'Update service', subject: service.name, form: {version: stored.version, view},
     body: () => ({
       service: service.id, image: changed('image'), cpus: changed('cpus'), memory: changed('memory'),
       set: typedValues(variables),

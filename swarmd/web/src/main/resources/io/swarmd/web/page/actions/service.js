@@ -31,10 +31,10 @@ export function rollBack(service, version) {
 /** @param {Service} service */
 function scale(service) {
   const values = {replicas: String(service.replicas ?? 0)};
+  const view = () => html`${inputField('Replicas', values, 'replicas', {type: 'number', required: true})}
+    <p>${button('Autoscaling…', () => autoscale(service), 'small')}</p>`;
   confirmAction({
-    name: 'scale', verb: 'Scale', subject: service.name,
-    form: () => html`${inputField('Replicas', values, 'replicas', {type: 'number', required: true})}
-      <p>${button('Autoscaling…', () => autoscale(service), 'small')}</p>`,
+    name: 'scale', verb: 'Scale', subject: service.name, form: {version: service.version ?? 0, view},
     body: () => ({service: service.id, replicas: Number(values.replicas)}),
   });
 }
@@ -46,10 +46,11 @@ function autoscale(service) {
     ['cpu', 'CPU target, %', service.scaleCpu], ['memory', 'Memory target, %', service.scaleMemory],
     ['requests', 'Requests/s per replica', service.scaleRequests]];
   const values = Object.fromEntries(settings.map(([key, , value]) => [key, String(value ?? '')]));
+  const view = () => html`<div class="fields">
+    ${settings.map(([key, label]) => inputField(label, values, key, {type: 'number'}))}</div>
+    <p class="muted">Clear all fields to disable autoscaling.</p>`;
   confirmAction({
-    name: 'autoscale', verb: 'Autoscale', applyLabel: 'Save', subject: service.name,
-    form: () => html`<div class="fields">${settings.map(([key, label]) => inputField(label, values, key, {type: 'number'}))}</div>
-      <p class="muted">Clear all fields to disable autoscaling.</p>`,
+    name: 'autoscale', verb: 'Autoscale', applyLabel: 'Save', subject: service.name, form: {version: service.version ?? 0, view},
     body: () => ({service: service.id, settings: Object.fromEntries(Object.entries(values).filter(([, value]) => value))}),
   });
 }

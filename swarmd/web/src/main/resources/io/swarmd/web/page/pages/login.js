@@ -21,7 +21,7 @@ async function tryLogin(step) {
   redraw();
 }
 
-/** Passes on the secret of a link from swarmctl web, or what the provider has sent the browser back with. */
+/** Passes on the secret of a one-time link, or what the provider has sent the browser back with. */
 export async function finishLogin() {
   if (location.hash.startsWith(LINK)) {
     const secret = location.hash.slice(LINK.length);
