@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * The CAs that servers outside the swarm are checked against. The launchers switch Java's own list off, because loading it slows
@@ -37,7 +38,7 @@ public final class TrustedAuthorities {
   public static TrustManager[] of(String pem) throws GeneralSecurityException, IOException {
     TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
     factory.init(pem.isEmpty() ? systemStore().orElse(null) : store(parse(pem)));
-    return factory.getTrustManagers();
+    return new TrustManager[] {new AlternativeNameCheck((X509ExtendedTrustManager) factory.getTrustManagers()[0])};
   }
 
   /** Empty if the user has configured a Java trust store, which then applies. */

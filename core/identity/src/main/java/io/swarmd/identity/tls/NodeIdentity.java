@@ -2,6 +2,7 @@ package io.swarmd.identity.tls;
 
 import io.grpc.util.AdvancedTlsX509KeyManager;
 import io.netty.handler.ssl.SslContext;
+import io.swarmd.http.AlternativeNameCheck;
 import io.swarmd.identity.certificate.NodeCredentials;
 import io.swarmd.identity.certificate.RootCertificates;
 import java.security.GeneralSecurityException;
@@ -13,6 +14,7 @@ import java.util.function.Consumer;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * This node's current identity. Servers and channels with the contexts from here follow a renewal automatically: existing
@@ -84,7 +86,7 @@ public final class NodeIdentity {
    */
   public SSLContext contextTrusting(RootCertificates roots) {
     try {
-      return context(new ReloadableTrustManager(roots).manager());
+      return context(new AlternativeNameCheck((X509ExtendedTrustManager) new ReloadableTrustManager(roots).manager()));
     } catch (GeneralSecurityException unusable) {
       throw new IllegalStateException(unusable);
     }
