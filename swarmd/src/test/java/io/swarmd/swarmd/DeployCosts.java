@@ -18,7 +18,8 @@ final class DeployCosts {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   /** Timers cause these, so their number depends on how long a deploy takes. */
-  private static final List<String> PERIODIC = List.of("GET /_ping", "GET /info", "GET /plugins", "GET /version");
+  private static final List<String> PERIODIC =
+      List.of("GET /_ping", "GET /info", "GET /plugins", "GET /version", "GET /containers/json (running)");
 
   private final Path base;
   private final SampleMachines machines;

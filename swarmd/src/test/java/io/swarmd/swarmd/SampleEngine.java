@@ -110,7 +110,8 @@ final class SampleEngine implements AutoCloseable {
   private void serve(HttpExchange call) throws IOException {
     call.getResponseHeaders().add("Api-Version", "1.51");
     String path = call.getRequestURI().getPath().replaceFirst("^/v[0-9.]+", "");
-    requests.add(call.getRequestMethod() + " " + path);
+    boolean listsRunning = "filters={\"status\":[\"running\"]}".equals(call.getRequestURI().getQuery());
+    requests.add(call.getRequestMethod() + " " + path + (listsRunning ? " (running)" : ""));
     String[] parts = path.split("/", 4);
     try {
       switch (path) {

@@ -21,6 +21,8 @@ import io.swarmd.model.engine.EngineNeed;
 import io.swarmd.model.network.HostNetwork;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.node.NodeName;
+import io.swarmd.model.placement.NodeRule;
 import io.swarmd.model.placement.NodeRules;
 import io.swarmd.model.placement.RequestedNetworks.RequestedNetwork;
 import io.swarmd.model.port.PortNumber;
@@ -28,6 +30,7 @@ import io.swarmd.model.rollout.RolloutText;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.schedule.ThirdPartyProgram;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.sticky.SlotVolumes;
 import io.swarmd.model.sticky.Sticky;
@@ -98,9 +101,18 @@ final class ServiceAdvice {
     Annotations own = service.getSpec().getAnnotations();
     Optional<Service> helper = !Schedule.usesHelperLabels(own) ? Optional.empty()
         : view.all(Table.SERVICE).stream().filter(Schedule::runsHelper).findFirst();
+    if (helper.isEmpty() && Schedule.usesHelperLabels(own)) {
+      return nodeWith(ThirdPartyProgram.CRONJOB, view).map(node -> "remove the swarm-cronjob container on " + node
+          + ", as managers run schedules themselves, in UTC by default; it starts this one until then")
+          .or(() -> Schedule.warning(own)).stream();
+    }
     return helper.isEmpty() ? Schedule.warning(own).stream() : Stream.of(
         "remove the service swarm-cronjob, as managers run schedules themselves; it starts this one until then"
             + zoneAdvice(helper.get()));
+  }
+
+  private static Optional<String> nodeWith(ThirdPartyProgram program, StoreView view) {
+    return view.all(Table.NODE).stream().filter(program::runsOn).map(NodeName::of).sorted().findFirst();
   }
 
   /** A helper reads schedules in the zone of its variable TZ, and managers in UTC. */
@@ -119,6 +131,12 @@ final class ServiceAdvice {
         && view.all(Table.SERVICE).stream().anyMatch(Scaling::runsHelper)) {
       return Stream.of(
           "remove the service docker-swarm-autoscaler, as managers follow its labels themselves; it scales this one until then");
+    }
+    Optional<String> node = Scaling.usesHelperLabels(service.getSpec().getAnnotations())
+        ? nodeWith(ThirdPartyProgram.AUTOSCALER, view) : Optional.empty();
+    if (node.isPresent()) {
+      return Stream.of("remove the docker-swarm-autoscaler container on " + node.get()
+          + ", as managers follow its labels themselves; it scales this one until then");
     }
     return Scaling.parseError(service.getSpec()).or(() -> mayRunOnEngines(service, view) ? Optional.of(
         "keep its tasks on nodes that run swarmd: stock Docker Engines send no usage data, so it cannot scale down there")

@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -203,6 +204,29 @@ class DockerExecutorTest extends RealEngine {
     assertThat(node.await(check, TaskState.REJECTED).getErr())
         .isEqualTo("health-start-interval needs API 1.44, this node's Engine supports 1.41");
     assertThat(node.describe().getEngine().getLabelsMap()).containsEntry(EngineApi.LABEL, "1.41");
+  }
+
+  private static void runStandalone(String name, String image, String... flags) {
+    engine.docker("tag", EngineImage.NAME, image).orFail();
+    engine.docker(Stream.concat(Stream.of("run", "-d", "--network", "none", "--name", name, image, "sh", "-c", "exec sleep 600"),
+        Stream.of(flags)).toArray(String[]::new)).orFail();
+  }
+
+  @Test
+  void standaloneSchedulersAreReported() {
+    String label = "swarmd.controllers";
+    runStandalone("own-jobs", "mcuadros/ofelia", "--config=/etc/ofelia.ini");
+    assertThat(node.describe().getEngine().getLabelsMap()).doesNotContainKey(label);
+
+    runStandalone("label-jobs", "mcuadros/ofelia", "--docker");
+    runStandalone("cronjob", "crazymax/swarm-cronjob:1");
+    // The Engine then lists the container with the id of its image.
+    engine.docker("rmi", "crazymax/swarm-cronjob:1").orFail();
+    assertThat(node.describe().getEngine().getLabelsMap()).containsEntry(label, "ofelia,swarm-cronjob");
+
+    engine.docker("rm", "-f", "own-jobs", "label-jobs", "cronjob").orFail();
+    assertThat(node.describe().getEngine().getLabelsMap()).doesNotContainKey(label);
+    engine.docker("rmi", "mcuadros/ofelia").orFail();
   }
 
   @Test

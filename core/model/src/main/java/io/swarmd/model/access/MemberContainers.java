@@ -8,7 +8,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.container.TaskGpus;
 import io.swarmd.model.image.ImageName;
 import io.swarmd.model.resource.GenericResources;
-import java.util.List;
+import io.swarmd.model.schedule.ThirdPartyProgram;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -21,8 +21,6 @@ final class MemberContainers {
   private static final String LIBRARY = "library/";
   /** Engines also accept an id prefix, older ones even a single character. */
   private static final Pattern IMAGE_ID = Pattern.compile("sha256:[0-9a-f]+|[0-9a-f]{1,64}");
-  /** While one of these runs, managers leave the labels of all services to it. */
-  private static final List<String> HELPERS = List.of("/swarm-cronjob", "/ofelia", "/docker-swarm-autoscaler");
   /** Every container has these unless it drops them, so adding one back gives nothing new. */
   private static final Set<String> DEFAULT_CAPABILITIES = Set.of("CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL",
       "NET_BIND_SERVICE", "SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT");
@@ -52,7 +50,7 @@ final class MemberContainers {
     if (IMAGE_ID.matcher(text).matches()) {
       return Optional.of("use the image " + text + " by its id: write its name and tag");
     }
-    if (HELPERS.stream().anyMatch(image.path()::endsWith)) {
+    if (ThirdPartyProgram.of(text).isPresent()) {
       return Optional.of("use the image " + text + ": it would take over the labels of all teams, which managers follow");
     }
     return isBuiltForOthers(member, image) ? Optional.of("use the image " + text + ": it is named after another team's stack")

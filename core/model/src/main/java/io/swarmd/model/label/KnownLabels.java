@@ -46,6 +46,7 @@ import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.scaling.ScalingTarget;
 import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.schedule.ThirdPartyProgram;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.service.NodeLoss;
 import io.swarmd.model.service.ServiceOption;
@@ -252,6 +253,7 @@ public final class KnownLabels {
       reported(NodeDevices.FILES, "its device files"),
       reported(NodeDevices.CDI, "its CDI devices"),
       reported(DockerSocketMount.LABEL, "the socket that tasks get in place of Docker's"),
+      reported(ThirdPartyProgram.LABEL, "the third-party schedulers and autoscalers in its standalone containers"),
       reported(WebLogin.LABEL, "`LOCAL`, `PASSWORD` or `PROVIDER`: how users enter its web UI"),
       reported(RouteProxy.HAPROXY_LABEL, "`true` if HAProxy is installed"),
       reported(HaproxyInstallation.VERSION_LABEL, "its HAProxy version"),

@@ -6,6 +6,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.schedule.ThirdPartyProgram;
 import io.swarmd.model.service.InvalidLabelException;
 import io.swarmd.model.text.PastedText;
 import java.util.ArrayList;
@@ -54,7 +55,7 @@ public record Scaling(List<ScalingTarget> targets, long min, long max, boolean f
 
   /** Whether the service runs docker-swarm-autoscaler, which scales services that have its labels. */
   public static boolean runsHelper(Service service) {
-    return Schedule.runsImage(service, "/docker-swarm-autoscaler");
+    return ThirdPartyProgram.AUTOSCALER.runsAs(service);
   }
 
   /** Empty if the service has no such labels, or invalid ones. */

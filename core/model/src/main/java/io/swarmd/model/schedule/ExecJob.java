@@ -4,10 +4,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.ListValue;
 import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
+import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Task;
 import io.swarmd.api.v1.TaskCommand;
-import io.swarmd.model.image.ImageName;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,6 @@ public record ExecJob(String name, Schedule schedule, TaskCommand command, boole
 
   private static final String ENABLED = "ofelia.enabled";
   private static final String PREFIX = "ofelia.job-exec.";
-  private static final String IMAGE = "/ofelia";
   private static final Pattern LABEL = Pattern.compile("ofelia\\.(job-[^.]+)\\.([^.]+)\\.(.+)");
   /** All jobs of a service are stored in one object. */
   private static final int MAX_JOBS = 50;
@@ -43,12 +43,18 @@ public record ExecJob(String name, Schedule schedule, TaskCommand command, boole
   public static boolean isEnabled(ServiceSpec spec) {
     String enabled = spec.getTask().getContainer().getLabelsOrDefault(ENABLED,
         spec.getAnnotations().getLabelsOrDefault(ENABLED, ""));
-    return Boolean.parseBoolean(enabled) && !ImageName.of(spec.getTask().getContainer().getImage()).path().endsWith(IMAGE);
+    return Boolean.parseBoolean(enabled) && !ThirdPartyProgram.OFELIA.isIn(spec.getTask().getContainer().getImage());
   }
 
   /** Whether the service runs ofelia, which runs the jobs itself. */
   public static boolean runsHelper(Service service) {
-    return Schedule.runsImage(service, IMAGE);
+    return ThirdPartyProgram.OFELIA.runsAs(service);
+  }
+
+  /** Whether a standalone ofelia runs the task's jobs. It sees only containers of its own node, and only their own labels. */
+  public static boolean isRunByContainer(Task task, Node node) {
+    return ThirdPartyProgram.OFELIA.runsOn(node)
+        && Boolean.parseBoolean(task.getSpec().getContainer().getLabelsOrDefault(ENABLED, ""));
   }
 
   /** The valid jobs, by name. */

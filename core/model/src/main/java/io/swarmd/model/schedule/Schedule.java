@@ -3,9 +3,7 @@ package io.swarmd.model.schedule;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.model.image.ImageName;
 import io.swarmd.model.service.ServiceMode;
-import io.swarmd.model.service.ServiceOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -71,16 +69,7 @@ public record Schedule(String text, Cron times, boolean replaces, Duration late,
 
   /** Whether the service runs swarm-cronjob, which starts services that have its labels. */
   public static boolean runsHelper(Service service) {
-    return runsImage(service, "/swarm-cronjob");
-  }
-
-  /** Whether the service has tasks of an image whose name has this ending. */
-  public static boolean runsImage(Service service, String suffix) {
-    boolean runs = !service.getSpec().hasReplicated() || service.getSpec().getReplicated().getReplicas() > 0;
-    String image = service.getSpec().getTask().getContainer().getImage();
-    // Called on every service change, so most names are not parsed.
-    return runs && image.contains(suffix.substring(1)) && !ServiceOption.STOPPED.isOn(service.getSpec())
-        && ImageName.of(image).path().endsWith(suffix);
+    return ThirdPartyProgram.CRONJOB.runsAs(service);
   }
 
   /** The schedule of a service; empty if it has none, or one that cannot be read. */

@@ -16,6 +16,7 @@ import io.swarmd.model.scaling.ScalingRule.Decision;
 import io.swarmd.model.scaling.ScalingRule.Memory;
 import io.swarmd.model.scaling.ScalingTarget;
 import io.swarmd.model.scaling.TaskUse;
+import io.swarmd.model.schedule.ThirdPartyProgram;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.SpecChange;
@@ -49,8 +50,8 @@ public final class Scaler extends Reconciler<String> {
 
   private final TaskUse use;
   private final Map<String, Watched> watched = new HashMap<>();
-  private final ThirdPartyController autoscaler =
-      new ThirdPartyController(Scaling::runsHelper, service -> Scaling.usesHelperLabels(service.getSpec().getAnnotations()));
+  private final ThirdPartyController autoscaler = new ThirdPartyController(ThirdPartyProgram.AUTOSCALER,
+      service -> Scaling.usesHelperLabels(service.getSpec().getAnnotations()));
 
   /** This leader's state for one active service. */
   private static final class Watched {
@@ -74,7 +75,7 @@ public final class Scaler extends Reconciler<String> {
 
   @Override
   public Interest interest() {
-    return Interest.in(Table.SERVICE).lookingUp(Table.TASK);
+    return Interest.in(Table.SERVICE, Table.NODE).lookingUp(Table.TASK);
   }
 
   @Override

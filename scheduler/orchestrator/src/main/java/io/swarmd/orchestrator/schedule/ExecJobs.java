@@ -12,10 +12,12 @@ import io.swarmd.api.v1.ScheduledCommand;
 import io.swarmd.api.v1.TaskCommand;
 import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.node.NetworkCarrier;
+import io.swarmd.model.node.NodeName;
 import io.swarmd.model.rollout.TaskRole;
 import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.schedule.ExecRuns;
 import io.swarmd.model.schedule.PlannedTimes;
+import io.swarmd.model.schedule.ThirdPartyProgram;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
@@ -66,7 +68,8 @@ public final class ExecJobs extends Reconciler<String> {
   private final Map<String, List<Run>> claimed = new HashMap<>();
   private final Map<String, List<Run>> running = new HashMap<>();
   private final Map<String, List<Ended>> ended = new HashMap<>();
-  private final ThirdPartyController ofelia = new ThirdPartyController(ExecJob::runsHelper, ExecJobs::hasJobs);
+  /** Gets no changes of nodes: a standalone ofelia runs only the jobs of its node, which {@link #claim} considers. */
+  private final ThirdPartyController ofelia = new ThirdPartyController(ThirdPartyProgram.OFELIA, ExecJobs::hasJobs);
 
   public ExecJobs(TaskCommands commands) {
     this.commands = commands;
@@ -160,6 +163,11 @@ public final class ExecJobs extends Reconciler<String> {
         .filter(task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING)
         .filter(task -> TaskRole.of(service, task).getsTraffic())
         .filter(task -> node(task, view).getStatus().getState() != NodeStatus.State.DOWN).toList();
+    Optional<Task> taken = up.stream().filter(task -> ExecJob.isRunByContainer(task, node(task, view))).findFirst();
+    if (taken.isPresent()) {
+      command.setEnd(error("left to the ofelia container on " + NodeName.of(node(taken.get(), view))));
+      return;
+    }
     Optional<Task> chosen = up.stream().filter(task -> NetworkCarrier.of(node(task, view)) != NetworkCarrier.DOCKER_ENGINE)
         .min(Comparator.comparing((Task task) -> node(task, view).getStatus().getState() != NodeStatus.State.READY)
             .thenComparingLong(Task::getSlot).thenComparing(Task::getNodeId).thenComparing(Task::getId));

@@ -5,6 +5,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.schedule.Schedule;
+import io.swarmd.model.schedule.ThirdPartyProgram;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.TaskStates;
@@ -26,8 +27,8 @@ import java.util.List;
  */
 public final class Schedules extends Reconciler<String> {
 
-  private final ThirdPartyController cronjob =
-      new ThirdPartyController(Schedule::runsHelper, service -> Schedule.usesHelperLabels(service.getSpec().getAnnotations()));
+  private final ThirdPartyController cronjob = new ThirdPartyController(ThirdPartyProgram.CRONJOB,
+      service -> Schedule.usesHelperLabels(service.getSpec().getAnnotations()));
 
   @Override
   public String name() {
@@ -36,12 +37,12 @@ public final class Schedules extends Reconciler<String> {
 
   @Override
   public Interest interest() {
-    return Interest.in(Table.SERVICE).lookingUp(Table.TASK);
+    return Interest.in(Table.SERVICE, Table.NODE).lookingUp(Table.TASK);
   }
 
   @Override
   public boolean isWokenBy(Change<?> change, StoreView after) {
-    return isScheduledOrStopped((Service) change.object()) || cronjob.isChangedBy(change);
+    return isScheduledOrStopped(change) || cronjob.isChangedBy(change);
   }
 
   @Override
@@ -53,14 +54,14 @@ public final class Schedules extends Reconciler<String> {
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
     cronjob.update(change).forEach(this::enqueue);
-    if (isScheduledOrStopped((Service) change.object())) {
+    if (isScheduledOrStopped(change)) {
       enqueue(change.id());
     }
   }
 
-  private static boolean isScheduledOrStopped(Service service) {
-    return service.hasScheduledRuns() || Schedule.isSet(service.getSpec().getAnnotations())
-        || EffectiveService.isStopped(service.getSpec());
+  private static boolean isScheduledOrStopped(Change<?> change) {
+    return change.object() instanceof Service service && (service.hasScheduledRuns()
+        || Schedule.isSet(service.getSpec().getAnnotations()) || EffectiveService.isStopped(service.getSpec()));
   }
 
   @Override

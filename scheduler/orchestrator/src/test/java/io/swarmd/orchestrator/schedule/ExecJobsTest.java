@@ -173,6 +173,23 @@ class ExecJobsTest {
     assertThat(stored().getEnd().getError()).isEqualTo("not run: no task was running");
   }
 
+  private static Node withOfelia(String id) {
+    Node.Builder node = node(id, "docker").toBuilder();
+    node.getDescriptionBuilder().getEngineBuilder().putLabels("swarmd.controllers", "ofelia");
+    return node.build();
+  }
+
+  @Test
+  void standaloneOfeliaKeepsOnlyTheJobsOfItsNode() {
+    rig.given(withOfelia("without tasks"));
+    given(node("n1", "docker"), withOfelia("n2"));
+    rig.pass(HOUR);
+    assertThat(sent).isEmpty();
+    assertThat(stored().getEnd().getError()).startsWith("left to the ofelia container on ");
+    rig.write(tx -> tx.delete(Table.TASK, "t2")).pass(HOUR);
+    assertThat(sent).hasSize(1);
+  }
+
   @Test
   void ignoresLabelsWhileOfeliaRunsOrServiceIsStopped() {
     given();

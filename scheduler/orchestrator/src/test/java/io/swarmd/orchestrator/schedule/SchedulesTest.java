@@ -2,6 +2,8 @@ package io.swarmd.orchestrator.schedule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeStatus;
 import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
@@ -350,6 +352,27 @@ class SchedulesTest {
     assertThat(rig.tasks(JOB)).hasSize(1);
     rig.write(tx -> tx.delete(Table.SERVICE, "helper")).pass(Duration.ofMinutes(61));
     assertThat(live()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"swarm-cronjob, DOWN", "ofelia, READY"})
+  void ignoresLabelsWhileANodeReportsSwarmCronjob(String laterReport, NodeStatus.State laterState) {
+    rig.given(reporting("ofelia,swarm-cronjob", NodeStatus.State.READY));
+    given(labelled(TestObjects.replicatedJob(JOB, 1, 1), "swarm.cronjob.enable", "true", "swarm.cronjob.schedule", "@hourly"));
+    assertThat(live()).as("an ordinary job").hasSize(1);
+    end(TaskState.COMPLETE);
+    rig.pass(Duration.ofHours(3));
+    assertThat(rig.tasks(JOB)).hasSize(1);
+    rig.update(Table.NODE, "other", node -> reporting(laterReport, laterState).toBuilder().setMeta(node.getMeta()).build())
+        .pass(Duration.ofMinutes(61));
+    assertThat(live()).hasSize(1);
+  }
+
+  private static Node reporting(String programs, NodeStatus.State state) {
+    Node.Builder node = TestObjects.node("other").toBuilder();
+    node.getStatusBuilder().setState(state);
+    node.getDescriptionBuilder().getEngineBuilder().putLabels("swarmd.controllers", programs);
+    return node.build();
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.swarmd.simulation.scaling;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.model.scaling.ScalingText;
@@ -125,7 +126,13 @@ class ScalerTest {
     assertThat(web.run(600, 10)).isEqualTo(6);
     assertThat(reason()).isEqualTo("not scaled by managers while docker-swarm-autoscaler runs");
 
+    Node.Builder node = Node.newBuilder().setId("standalone");
+    node.getDescriptionBuilder().getEngineBuilder().putLabels("swarmd.controllers", "docker-swarm-autoscaler");
+    web.store.commit(node.build());
     web.store.delete(Table.SERVICE, "helper");
+    assertThat(web.run(600, 10)).isEqualTo(6);
+
+    web.store.delete(Table.NODE, "standalone");
     assertThat(web.run(120, 10)).isEqualTo(9);
   }
 }

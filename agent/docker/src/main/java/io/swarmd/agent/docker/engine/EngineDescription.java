@@ -11,6 +11,7 @@ import io.swarmd.api.Resources;
 import io.swarmd.model.container.NodeRequirement;
 import io.swarmd.model.engine.EngineApi;
 import io.swarmd.model.network.NetworkDrivers;
+import io.swarmd.model.schedule.ThirdPartyProgram;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -37,6 +38,10 @@ public final class EngineDescription {
     SortedMap<String, NetworkDrivers.Scope> drivers = networkDrivers(engine, plugins);
     if (!drivers.isEmpty()) {
       node.getEngineBuilder().putLabels(NetworkDrivers.LABEL, NetworkDrivers.label(drivers));
+    }
+    List<ThirdPartyProgram> controllers = StandaloneControllers.in(engine);
+    if (!controllers.isEmpty()) {
+      node.getEngineBuilder().putLabels(ThirdPartyProgram.LABEL, ThirdPartyProgram.label(controllers));
     }
     engine.api().ifPresent(api -> node.getEngineBuilder().putLabels(EngineApi.LABEL, api.toString()));
     node.getEngineBuilder().putLabels(NodeRequirement.RUNTIMES,
