@@ -1,5 +1,6 @@
 package io.swarmd.swarmd.flags;
 
+import io.swarmd.identity.file.DirectoryState;
 import io.swarmd.model.text.PastedText;
 import io.swarmd.model.text.SavedText;
 import java.io.IOException;
@@ -40,12 +41,21 @@ public final class SecretFlags {
       String[] parts = word.split("=", 2);
       String name = parts[0].replaceFirst(SUFFIX + "$", "");
       if (parts[0].endsWith(SUFFIX) && NAMES.contains(name)) {
-        resolved.add(name + "=" + read(parts[0], PastedText.trimmed(parts.length == 2 ? parts[1] : words.next())));
+        String file = PastedText.trimmed(parts.length == 2 ? parts[1] : words.next());
+        if (!isObsolete(name, file, arguments)) {
+          resolved.add(name + "=" + read(parts[0], file));
+        }
       } else {
         resolved.add(word);
       }
     }
     return resolved;
+  }
+
+  /** A member needs neither its join token nor its restore key again, so deleting their file must not prevent a restart. */
+  private static boolean isObsolete(String name, String file, List<String> arguments) {
+    return !name.equals("--unlock-key") && !file.equals(STANDARD_INPUT) && Files.notExists(Path.of(file))
+        && DirectoryState.of(Options.read(arguments).stateDirectory) instanceof DirectoryState.Member;
   }
 
   /** Whether the argument is one of these flags with standard input as its file. */

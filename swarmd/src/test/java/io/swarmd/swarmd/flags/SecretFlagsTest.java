@@ -21,8 +21,9 @@ class SecretFlagsTest {
     return Files.writeString(directory.resolve("file"), content).toString();
   }
 
-  private static void assertRejected(String file, String reason) {
-    assertThatThrownBy(() -> SecretFlags.withValues(List.of("--join-token-file", file))).isInstanceOf(InvalidOption.class)
+  private void assertRejected(String file, String reason) {
+    List<String> arguments = List.of("--state-dir=" + directory, "--join-token-file", file);
+    assertThatThrownBy(() -> SecretFlags.withValues(arguments)).isInstanceOf(InvalidOption.class)
         .hasMessageStartingWith("--join-token-file").hasMessageEndingWith(reason).hasMessageNotContaining("SWMTKN");
   }
 
@@ -40,6 +41,20 @@ class SecretFlagsTest {
     assertRejected(file("SWMTKN-1-a\nSWMTKN-1-b\n"), "holds more than one key or token");
     assertRejected(directory.resolve("missing").toString(), "missing");
     assertRejected("SWMTKN-1-a", "takes a file, not its content");
+  }
+
+  @Test
+  void aMemberRestartsWithoutTheFilesThatItHasUsed() throws IOException {
+    Path certificates = Files.createDirectory(directory.resolve("certificates"));
+    for (String name : List.of("swarm-node.crt", "swarm-node.key", "swarm-root-ca.crt")) {
+      Files.writeString(certificates.resolve(name), "content");
+    }
+    String state = "--state-dir=" + directory;
+    String deleted = directory.resolve("deleted").toString();
+    assertThat(SecretFlags.withValues(List.of(state, "--join-token-file", deleted, "--restore-key-file", deleted)))
+        .containsExactly(state);
+    assertThatThrownBy(() -> SecretFlags.withValues(List.of(state, "--unlock-key-file", deleted)))
+        .hasMessageContaining("there is no file");
   }
 
   /** Under systemd, standard input is a listening socket. */
