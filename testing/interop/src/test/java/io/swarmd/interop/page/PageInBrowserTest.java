@@ -209,7 +209,8 @@ class PageInBrowserTest {
     changed.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage("shop:2");
     manager.put(changed.build());
     user.opens("service/harmful/versions").sees("image shop:2", "insufficient resources on 2 nodes: m2 (0.5 of 1.5 CPUs left)");
-    assertThat(user.texts(".heading button")).containsExactly("Scale", "Roll back", "Shell");
+    // The versions are fetched at once, while the open page gets the changed service with its next poll.
+    user.checks(_ -> assertThat(user.texts(".heading button")).containsExactly("Scale", "Roll back", "Shell"));
 
     user.clicks("Scale").fills("Replicas", "0").pressesEnter().sees("2 tasks are stopped").pressesEnter().clicks("Cancel");
     user.clicks("Roll back").clicks("Roll back").sees("Dismiss");
