@@ -15,6 +15,7 @@ import io.swarmd.network.liveness.PeerMonitor;
 import io.swarmd.network.overlay.Beacons;
 import io.swarmd.network.state.ClusterNetworks;
 import io.swarmd.network.state.PortKey;
+import io.swarmd.network.tunnel.EncryptionSwitch;
 import io.swarmd.network.tunnel.NodeTunnel;
 import io.swarmd.network.vip.VirtualIps;
 import java.time.Duration;
@@ -67,6 +68,7 @@ final class NetworkReconciler {
   private final NetworkNamespace own;
   private final UnderlayWatch underlay;
   private final NodeTunnel tunnel;
+  private final EncryptionSwitch encryption;
   private final Overlays overlays;
   private final VirtualIps virtualIps;
   private final OpenTasks tasks;
@@ -108,11 +110,13 @@ final class NetworkReconciler {
 
   NetworkReconciler(EventLoop loop, NetworkNamespace own, UnderlayWatch underlay, NodeTunnel tunnel, Overlays overlays,
       VirtualIps virtualIps, OpenTasks tasks, IngressLeg ingress, NetworkServices helpers, PeerMonitor peers,
-      BusyPorts busyPorts, Withdrawals withdrawals) {
+      BusyPorts busyPorts, Withdrawals withdrawals, EncryptionSwitch encryption) {
     this.loop = loop;
     this.own = own;
     this.underlay = underlay;
     this.tunnel = tunnel;
+    this.encryption = encryption;
+    encryption.onChange(this::scheduleWrite);
     this.overlays = overlays;
     this.virtualIps = virtualIps;
     this.tasks = tasks;
@@ -285,6 +289,7 @@ final class NetworkReconciler {
 
   private void writeNodes() {
     ClusterNetworks reached = state.with(imageNodes);
+    tunnel.setPublicPeers(encryption.update(reached));
     attempt("change the peers of the tunnel", () -> tunnel.update(reached));
     retryAfterFailure(overlays.update(reached));
   }
@@ -304,6 +309,7 @@ final class NetworkReconciler {
   private void watchTunnel() {
     loop.schedule(TUNNEL_INTERVAL, this::watchTunnel);
     BestEffort.of("watch the tunnel", () -> warn(tunnel.watch()));
+    encryption.check();
     checkForFirstAddress();
   }
 
@@ -474,6 +480,7 @@ final class NetworkReconciler {
     tasks.dropPool();
     saved.ifPresent(SavedNetworks::flush);
     peers.stop();
+    encryption.stop();
     state = ClusterNetworks.NOTHING;
   }
 

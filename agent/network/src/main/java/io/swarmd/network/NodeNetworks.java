@@ -37,12 +37,14 @@ import io.swarmd.network.overlay.LocalOverlay;
 import io.swarmd.network.overlay.Underlay;
 import io.swarmd.network.probe.NetworkProber;
 import io.swarmd.network.state.ClusterNetworks;
+import io.swarmd.network.tunnel.EncryptionSwitch;
 import io.swarmd.network.tunnel.NodeTunnel;
 import io.swarmd.network.vip.VirtualIps;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -85,6 +87,7 @@ public final class NodeNetworks implements TaskNetworks {
   private final UnderlayWatch underlay;
   private final NetworkNamespace own;
   private final NodeTunnel tunnel;
+  private final EncryptionSwitch encryption;
   private final Overlays overlays;
   private final OpenTasks tasks;
   private final NetworkReconciler reconciler;
@@ -137,8 +140,11 @@ public final class NodeNetworks implements TaskNetworks {
     this.ingress = new IngressLeg(own, overlays);
     this.peers = new PeerMonitor(environment, loop, nodeId, new OverlayProbes(overlays), new OverlayTraffic(overlays),
         () -> changed.run());
+    this.encryption = new EncryptionSwitch(environment, loop, nodeId, tunnel, underlay::current,
+        !kernel.names(names.overlayPrefix()).isEmpty(), () -> changed.run());
     this.reconciler = new NetworkReconciler(loop, own, underlay, tunnel, overlays, virtualIps, tasks, ingress, helpers, peers,
-        new BusyPorts(loop, helpers.ports(), () -> changed.run()), new Withdrawals(loop, environment::monotonicNanos));
+        new BusyPorts(loop, helpers.ports(), () -> changed.run()), new Withdrawals(loop, environment::monotonicNanos),
+        encryption);
     if (isFirstDaemon) {
       loop.execute(reconciler::skipAdoption);
     }
@@ -151,6 +157,7 @@ public final class NodeNetworks implements TaskNetworks {
         NetworkCapabilities.overlay(underlay.current().address(), tunnel.missing()).addTo(described).toBuilder();
     carrying.setNetwork(underlay.report());
     carrying.getNetworkBuilder().addAllFaults(helpers.ports().faults()).addAllFaults(reconciler.serverFaults());
+    carrying.getNetworkBuilder().addAllUnencryptedNodeIds(encryption.unencrypted()).setTunnelDisabled(tunnel.isDisabled());
     tunnel.report().ifPresent(carrying::setTunnel);
     helpers.names().checkServers().ifPresent(carrying.getNetworkBuilder()::addFaults);
     helpers.ports().problem().lines().findFirst()
@@ -226,14 +233,17 @@ public final class NodeNetworks implements TaskNetworks {
     loop.execute(() -> reconciler.update(message));
   }
 
-  /** Keeps the managers' state in a file, for {@link #restore}. */
+  /** Keeps the managers' state in a file, for {@link #restore}, and next to it which peers get encrypted traffic. */
   public void saveIn(Path file) {
     saveIn(file, List::of);
   }
 
   /** @param proxyItems supplies the routes that the file omits because of their keys */
   public void saveIn(Path file, Supplier<List<NetworkChange>> proxyItems) {
-    loop.execute(() -> reconciler.saveIn(new SavedNetworks(file, loop), proxyItems));
+    loop.execute(() -> {
+      encryption.saveIn(file.resolveSibling("encrypted-peers"), Files.exists(file));
+      reconciler.saveIn(new SavedNetworks(file, loop), proxyItems);
+    });
   }
 
   @Override

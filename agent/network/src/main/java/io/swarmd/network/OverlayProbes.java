@@ -43,7 +43,7 @@ final class OverlayProbes implements ProbeTransport {
     if (socket.isEmpty()) {
       return false;
     }
-    idleReads.remove(exit.orElseThrow());
+    listenOnAllLinks(exit.orElseThrow().overlay());
     try {
       int bytes = large ? exit.orElseThrow().overlay().mtu() : EchoSocket.MIN_BYTES;
       return socket.get().send(destination.from(), destination.to(), bytes, number);
@@ -53,6 +53,16 @@ final class OverlayProbes implements ProbeTransport {
       socket.get().close();
       sockets.put(exit.orElseThrow(), Optional.empty());
       return false;
+    }
+  }
+
+  /** Two nodes do not switch to their tunnel at the same moment, so a reply may arrive on another interface. */
+  private void listenOnAllLinks(LocalOverlay overlay) {
+    for (String link : overlay.vxlanLinks()) {
+      Exit exit = new Exit(overlay, link);
+      if (sockets.computeIfAbsent(exit, this::open).isPresent()) {
+        idleReads.remove(exit);
+      }
     }
   }
 

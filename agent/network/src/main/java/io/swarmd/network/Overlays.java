@@ -15,6 +15,7 @@ import io.swarmd.network.overlay.Uplinks;
 import io.swarmd.network.overlay.Uplinks.Uplink;
 import io.swarmd.network.overlay.VxlanFilter;
 import io.swarmd.network.state.ClusterNetworks;
+import io.swarmd.network.tunnel.PublicPeers;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -41,6 +42,7 @@ final class Overlays {
   private final String nodeId;
   private ClusterNetworks state = ClusterNetworks.NOTHING;
   private Optional<Uplink> tunnel = Optional.empty();
+  private PublicPeers publicPeers = PublicPeers.NONE;
   private int dataPort;
 
   Overlays(Kernel kernel, Families families, NameService resolver, TrafficPaths paths) {
@@ -137,8 +139,10 @@ final class Overlays {
     state = latest;
     boolean adopted = adopt();
     boolean filtered = updateFilter();
-    boolean sameNodes = latest.nodes().equals(before.nodes()) && paths.tunnel().uplink().equals(tunnel);
+    boolean sameNodes = latest.nodes().equals(before.nodes()) && paths.tunnel().uplink().equals(tunnel)
+        && paths.tunnel().publicPeers().equals(publicPeers);
     tunnel = paths.tunnel().uplink();
+    publicPeers = paths.tunnel().publicPeers();
     return byId.entrySet().stream()
         .filter(each -> !sameNodes || latest.members(each.getKey()) != before.members(each.getKey()))
         .map(each -> BestEffort.of("bring network " + each.getValue().settings().name() + " up to date",

@@ -1,5 +1,6 @@
 package io.swarmd.network;
 
+import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.overlay.OverlaySettings;
 import io.swarmd.network.overlay.Peers.TunnelUse;
@@ -31,8 +32,11 @@ record TrafficPaths(String nodeId, NetworkNamespace own, UnderlayWatch underlay,
     if (network.tunnelled()) {
       return new TunnelUse.Everywhere();
     }
-    return tunnel.uplink().flatMap(there -> Optional.ofNullable(state.nodes().get(nodeId)))
-        .filter(node -> node.hasTunnel()).<TunnelUse>map(node -> new TunnelUse.BetweenSites(node.getTunnel().getSite()))
-        .orElseGet(TunnelUse.Nowhere::new);
+    if (tunnel.uplink().isEmpty()) {
+      return new TunnelUse.Nowhere(tunnel.publicPeers());
+    }
+    Optional<String> site =
+        Optional.ofNullable(state.nodes().get(nodeId)).filter(NetworkNode::hasTunnel).map(node -> node.getTunnel().getSite());
+    return new TunnelUse.BetweenSites(site, tunnel.publicPeers());
   }
 }

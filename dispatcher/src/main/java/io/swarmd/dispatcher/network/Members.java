@@ -159,6 +159,13 @@ final class Members {
     }
   }
 
+  /** Sets whether all nodes with a tunnel know each other, so that they test their tunnels before tasks need them. */
+  void shareTunnels(boolean now) {
+    if (topics.shareTunnels(now)) {
+      nodes.values().stream().filter(NetworkNode::hasTunnel).forEach(node -> topics.topicsChanged(node.getNodeId()));
+    }
+  }
+
   /** @param node empty if its item is not needed any more */
   private void publishTunnel(String id, Optional<NetworkNode> node, boolean urgent) {
     NetworkChange removal = Removals.node(id);

@@ -10,6 +10,7 @@ import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.node.NodeSite;
+import io.swarmd.model.node.TrafficEncryption;
 import io.swarmd.model.release.Release;
 import java.util.List;
 import java.util.Map;
@@ -33,10 +34,10 @@ public final class NodeItem {
         .addAllIngressAddresses(ingressAddresses(node, ingressId));
     boolean engine = NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE;
     if (engine || NetworkLabels.OVERLAY.equals(labels.get(NetworkLabels.CARRIES))) {
-      String given = labels.getOrDefault(NetworkLabels.ADDRESS, "");
-      item.setDataAddress(given.isEmpty() ? node.getStatus().getAddr() : given).setReady(isReachable(node)).setEngine(engine);
+      item.setDataAddress(TrafficEncryption.dataAddress(node)).setReady(isReachable(node)).setEngine(engine);
       item.setSilent(!isReachable(node)).setAnswersProbes(!engine && Release.FIFTH.isKnownTo(node.getDescription()));
       item.addAllAddresses(node.getDescription().getNetwork().getAddressesList());
+      item.setEncryption(TrafficEncryption.supportOf(node));
       tunnelEnd(node, item.getDataAddress()).ifPresent(item::setTunnel);
     }
     return item.build();

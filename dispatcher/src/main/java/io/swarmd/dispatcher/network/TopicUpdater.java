@@ -96,7 +96,8 @@ final class TopicUpdater {
   private void publishRest(StoreView view) {
     tunnelRelays.choose().forEach(id -> view.get(Table.NODE, id).ifPresent(node -> update(node, view)));
     boolean toPorts = topics.ingressId().map(networks::get).filter(NetworkTraits::tunnelled).isPresent();
-    members.publishTunnels(toPorts || tunnelRelays.areNeeded());
+    members.publishTunnels(toPorts || tunnelRelays.areNeeded() || tunnelRelays.hasPublicNodes());
+    members.shareTunnels(tunnelRelays.hasPublicNodes());
     publishedPorts.publishChanges(topics);
   }
 

@@ -33,6 +33,7 @@ final class Topics {
   private final NetworkUse use = new NetworkUse();
   private final PendingChanges pendingChanges = new PendingChanges();
   private Optional<String> ingressId = Optional.empty();
+  private boolean tunnelsShared;
   private long number;
 
   private long nextNumber() {
@@ -77,6 +78,13 @@ final class Topics {
   /** All nodes with a tunnel, sent to those that forward packets between them. Empty while there is no need for that. */
   Topic tunnels() {
     return tunnels;
+  }
+
+  /** Sets whether {@link #tunnels} is sent to all of those nodes instead. Returns whether that has changed. */
+  boolean shareTunnels(boolean now) {
+    boolean changed = now != tunnelsShared;
+    tunnelsShared = now;
+    return changed;
   }
 
   /** The nodes that forward packets, sent to all nodes with a tunnel. */
@@ -178,7 +186,7 @@ final class Topics {
     if (tunnels.contains(node)) {
       topics.add(tunnelRelays);
     }
-    if (tunnelRelays.contains(node)) {
+    if (tunnelRelays.contains(node) || (tunnelsShared && tunnels.contains(node))) {
       topics.add(tunnels);
     }
     // The last one, so that the messages of many nodes begin alike and are encoded only once.

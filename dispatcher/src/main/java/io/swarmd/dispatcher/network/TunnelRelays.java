@@ -4,6 +4,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.model.label.KnownLabels;
+import io.swarmd.model.node.NodeSite;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -30,6 +31,7 @@ final class TunnelRelays {
   private final Map<String, Integer> reports = new HashMap<>();
   /** The ready nodes that some others do not reach. */
   private final Set<String> unreachable = new HashSet<>();
+  private final Set<String> publicNodes = new HashSet<>();
   private final TreeSet<String> labelled = new TreeSet<>();
   private final TreeSet<String> managers = new TreeSet<>();
   private Set<String> chosen = Set.of();
@@ -42,6 +44,9 @@ final class TunnelRelays {
     }
     nodes.put(node.getId(), item);
     count(item, 1);
+    if (NodeSite.isPublic(item.getDataAddress())) {
+      publicNodes.add(node.getId());
+    }
     if (canForward(item)) {
       if (isLabelled(node)) {
         labelled.add(node.getId());
@@ -56,6 +61,7 @@ final class TunnelRelays {
     NetworkNode item = nodes.remove(nodeId);
     if (item != null) {
       count(item, -1);
+      publicNodes.remove(nodeId);
       labelled.remove(nodeId);
       managers.remove(nodeId);
     }
@@ -98,6 +104,11 @@ final class TunnelRelays {
   /** Whether some nodes may not reach each other directly. */
   boolean areNeeded() {
     return nodesBySite.size() > 1 || !unreachable.isEmpty();
+  }
+
+  /** Whether a node with a tunnel has a public data path address. */
+  boolean hasPublicNodes() {
+    return !publicNodes.isEmpty();
   }
 
   /** Chooses again after changes. Returns the nodes that became relays or no longer are. */

@@ -130,7 +130,7 @@ class ItemsTest {
     Node.Builder node = NetworkSamples.node("n", NodeStatus.State.READY).toBuilder()
         .addAttachments(NetworkSamples.attachment("net", "10.0.1.9/24"));
     assertThat(itemOf(node.build())).isEqualTo(NetworkNode.newBuilder().setNodeId("n").setDataAddress("192.0.2.1")
-        .addIngressAddresses("10.0.0.2/24").setReady(true).build());
+        .addIngressAddresses("10.0.0.2/24").setReady(true).setEncryption(NetworkNode.Encryption.UNSUPPORTED).build());
 
     node.getDescriptionBuilder().getEngineBuilder().putLabels(NetworkLabels.ADDRESS, "198.51.100.7");
     assertThat(itemOf(node.build()).getDataAddress()).isEqualTo("198.51.100.7");

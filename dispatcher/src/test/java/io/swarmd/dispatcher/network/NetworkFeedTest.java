@@ -17,6 +17,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.NetworkEndpoint;
+import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.api.v1.Rollout;
 import io.swarmd.api.v1.TaskGate;
@@ -25,6 +26,7 @@ import io.swarmd.dispatcher.assignment.PaceLimits;
 import io.swarmd.dispatcher.stream.OpenStream;
 import io.swarmd.dispatcher.stream.Refusal;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.store.Store;
 import io.swarmd.store.Subscription;
 import io.swarmd.store.Table;
@@ -412,6 +414,20 @@ class NetworkFeedTest {
     environment.runFor(Duration.ofSeconds(1));
     assertThat(near.take()).isEmpty();
     assertThat(changes(far.take())).singleElement().matches(change -> change.getNode().getNodeId().equals("c"));
+  }
+
+  @Test
+  void onePublicAddressMakesAllNodesWithTunnelsKnowEachOther() {
+    store.commit(withTunnel("c", SITE), withTunnel("d", SITE));
+    RecordingOutlet<NetworksMessage> outlet = quiet("c");
+    Node.Builder onInternet = withTunnel("e", SITE).toBuilder();
+    onInternet.getDescriptionBuilder().getEngineBuilder().putLabels(NetworkLabels.ADDRESS, "192.88.99.2");
+
+    store.commit(onInternet.build());
+    environment.runFor(Duration.ofSeconds(1));
+
+    assertThat(changes(outlet.take())).map(NetworkChange::getNode).noneMatch(node -> node.getTunnel().getRelay())
+        .map(NetworkNode::getNodeId).containsExactlyInAnyOrder("c", "d", "e");
   }
 
   @Test

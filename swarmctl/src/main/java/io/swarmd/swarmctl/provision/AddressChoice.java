@@ -60,7 +60,7 @@ record AddressChoice(Map<String, String> given) {
     return PRIVATE.stream().anyMatch(subnet -> subnet.contains(address));
   }
 
-  /** Prefers a private network that all share, as overlay traffic is not encrypted, and then the address that ssh arrived at. */
+  /** Prefers a private network that all share, where traffic needs no tunnel, and then the address that ssh arrived at. */
   IpAddress of(MachineFacts machine, List<MachineFacts> all, SwarmFacts swarm) {
     String value = given.getOrDefault(machine.name(), given.get(""));
     if (value != null) {
@@ -104,12 +104,6 @@ record AddressChoice(Map<String, String> given) {
     return machine.found().all("route").stream().flatMap(line -> Local.parse(line).stream())
         .filter(route -> route.interfaceName().equals(local.interfaceName())).map(Local::subnet)
         .filter(route -> route.family() == local.address().family() && !MachineRoutes.isDefault(route));
-  }
-
-  /** As "10.0.0.2 on eth1". */
-  static List<String> privateAddresses(MachineFacts machine) {
-    return candidates(machine).stream().filter(local -> isPrivate(local.address()))
-        .map(local -> local.address() + " on " + local.interfaceName()).toList();
   }
 
   private static boolean isSshAddress(MachineFacts machine, Local local) {

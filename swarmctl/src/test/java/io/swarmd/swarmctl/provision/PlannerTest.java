@@ -197,13 +197,13 @@ class PlannerTest {
       1 | /20                                                     | 10.0.0.1
       1 | /32                                                     | 198.51.100.1
       2 | /32;route=eth0 10.0.0.0/16,eth1 0.0.0.0/1               | 198.51.100.1""")
-  void usesARoutedPrivateNetworkOrWarns(int count, String facts, String address) {
+  void usesARoutedPrivateNetwork(int count, String facts, String address) {
     Plan plan = planner(IntStream.rangeClosed(1, count)
         .mapToObj(at -> machine(at, "firewall=ufw;address=eth0 198.51.100.#/32,eth1 10.0.0.#" + facts))
         .toArray(MachineFacts[]::new)).create(DEFAULT);
 
     assertThat(plan.machines().getFirst().address()).hasToString(address);
-    assertThat(plan.warnings()).filteredOn(text -> text.contains("10.0.0.1 on eth1")).hasSize(address.startsWith("10.") ? 0 : 1);
+    assertThat(plan.warnings()).isEmpty();
   }
 
   @ParameterizedTest

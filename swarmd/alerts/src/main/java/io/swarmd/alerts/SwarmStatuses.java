@@ -15,6 +15,7 @@ import io.swarmd.model.node.NodeName;
 import io.swarmd.model.problem.PathProblems;
 import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.record.UnreadableRecordException;
+import io.swarmd.model.status.EncryptionStatuses;
 import io.swarmd.model.status.NextStep;
 import io.swarmd.model.status.StateName;
 import io.swarmd.model.status.StatusClock;
@@ -60,6 +61,7 @@ final class SwarmStatuses {
             nodes.stream().flatMap(node -> ManagerStatuses.of(node).stream()),
         ProblemRules.ofUpgrade(nodes).map(problem -> StateName.INCOMPLETE.of(problem, NextStep.UPGRADE_NODES.text())).stream(),
         NetworkStatuses.of(nodes, visible.all(Table.NETWORK)),
+        EncryptionStatuses.of(nodes),
         PathProblems.of(nodes).stream()
             .map(problem -> StateName.UNREACHABLE.of(problem, NextStep.CHECK_PATHS.text())))
         .flatMap(statuses -> statuses);

@@ -15,6 +15,7 @@ import io.swarmd.network.kernel.Kernel;
 import io.swarmd.network.kernel.linux.LinuxKernel;
 import io.swarmd.network.overlay.MachineAddresses;
 import io.swarmd.network.proxy.HaproxyDetector;
+import io.swarmd.swarmd.executor.Networks;
 import io.swarmd.swarmd.flags.InstalledOptions;
 import io.swarmd.swarmd.flags.KnownAddress;
 import io.swarmd.swarmd.flags.ListenAddress;
@@ -99,8 +100,9 @@ public final class CheckCommand {
     show(out, List.of(LocalChecks.clock(), LocalChecks.disk(options.stateDirectory)));
     show(out, checkInParallel(managers, manager -> RemoteChecks.manager(manager, datagrams, movedTo(manager, options, node))));
     if (hasNetworks && !datagrams.isEmpty()) {
-      show(out, checkInParallel(KnownPeer.all(new LinuxKernel(), node.id()), peer ->
-          List.of(RemoteChecks.peer(peer, datagrams.getFirst()))));
+      List<KnownPeer> peers = KnownPeer.all(new LinuxKernel(), node.id(), Networks.savedState(options.stateDirectory));
+      show(out, checkInParallel(peers, peer ->
+          List.of(RemoteChecks.peer(peer, peer.tunnelled() ? datagrams.getLast() : datagrams.getFirst()))));
     }
     if (managers.isEmpty() && format.equals("text")) {
       out.println("No other node was checked: name a manager with --join-addr.");
@@ -151,7 +153,7 @@ public final class CheckCommand {
   private List<Port> datagramPorts(Options options) {
     Port data = new Port(dataPathPort, false, "overlay traffic");
     return options.dataPath().isOff() ? List.of()
-        : options.tunnel.isOff() ? List.of(data) : List.of(data, new Port(options.tunnel.port, false, "encrypted networks"));
+        : options.tunnel.isOff() ? List.of(data) : List.of(data, new Port(options.tunnel.port, false, "encrypted traffic"));
   }
 
   /** In parallel, because an unresponsive node takes seconds. */

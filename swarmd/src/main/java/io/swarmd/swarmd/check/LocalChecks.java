@@ -79,7 +79,7 @@ final class LocalChecks {
       try {
         found.add(Finding.ok("WireGuard", "provided by " + WireGuards.ofThisMachine().name()));
       } catch (KernelException none) {
-        found.add(Finding.warn("WireGuard", "unavailable: this node cannot run tasks on encrypted networks", none.getMessage()));
+        found.add(Finding.warn("WireGuard", "unavailable: this node cannot encrypt task traffic", none.getMessage()));
       }
     }
     found.add(limits());

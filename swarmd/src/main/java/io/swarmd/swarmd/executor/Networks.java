@@ -98,7 +98,7 @@ public final class Networks {
 
   private TunnelSettings tunnelSettings(String nodeId) {
     if (tunnel.isOff()) {
-      return TunnelSettings.none("it was started with --tunnel-addr " + TunnelOptions.OFF);
+      return TunnelSettings.disabled("it was started with --tunnel-addr " + TunnelOptions.OFF);
     }
     try {
       return new TunnelSettings(WireGuards.ofThisMachine(), tunnel.port, new OutsideEndpoint(environment, tunnel.external()),

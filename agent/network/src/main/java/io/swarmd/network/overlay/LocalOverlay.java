@@ -41,6 +41,7 @@ public final class LocalOverlay implements AutoCloseable {
 
   private final NetworkNamespace inside;
   private final Families families;
+  private final SegmentLimit segmentLimit;
   private final Set<String> ports = new HashSet<>();
   private OverlaySettings settings;
   private Uplinks uplinks;
@@ -61,6 +62,7 @@ public final class LocalOverlay implements AutoCloseable {
   public LocalOverlay(NetworkNamespace inside, Families families, OverlaySettings settings, Uplinks uplinks) {
     this.inside = inside;
     this.families = families;
+    this.segmentLimit = new SegmentLimit(inside);
     this.settings = settings;
     this.uplinks = uplinks;
     Set<KernelObject> left = ours(inside.read());
@@ -114,7 +116,10 @@ public final class LocalOverlay implements AutoCloseable {
       peers.removeAll(change.removed());
       peers.addAll(change.put());
       addSites(change.put());
-      applyPlan(Plan.between(supported(change.removed()), supported(change.put())));
+      Plan plan = Plan.between(supported(change.removed()), supported(change.put()));
+      // New entries first, so that no packet finds none while a peer moves to another interface.
+      applyPlan(new Plan(List.of(), plan.put()));
+      applyPlan(new Plan(plan.removed(), List.of()));
       current.removeAll(change.removed());
       current.addAll(supported(change.put()));
     }
@@ -141,10 +146,14 @@ public final class LocalOverlay implements AutoCloseable {
       for (Segment segment : settings.extraSegments()) {
         made |= addVxlan(segment.link(), segment.vxlanId(), uplinks.primary());
       }
-      sites = peers.stream().anyMatch(LocalOverlay::isInOtherSite);
+      if (uplinks.tunnel().isEmpty()) {
+        // An earlier daemon had a tunnel.
+        peers.removeIf(LocalOverlay::isBehindTunnel);
+      }
+      sites = peers.stream().anyMatch(LocalOverlay::isBehindTunnel) || expectsTunnelledTraffic();
       if (sites) {
         made |= addSites();
-      } else if (current.removeIf(object -> object instanceof Link link && link.name().equals(OverlayState.SITES))) {
+      } else if (current.removeIf(LocalOverlay::isSitesLink)) {
         removeLink(OverlayState.SITES);
       }
       if (made) {
@@ -156,6 +165,16 @@ public final class LocalOverlay implements AutoCloseable {
       isolateUplinks();
     }
     return changes;
+  }
+
+  /** Until managers have sent the members, the interface of an earlier daemon stays. */
+  private boolean expectsTunnelledTraffic() {
+    return uplinks.tunnel().isPresent() && reachedPeers.map(reached -> reached.from.expectsTunnelledTraffic())
+        .orElseGet(() -> current.stream().anyMatch(LocalOverlay::isSitesLink));
+  }
+
+  private static boolean isSitesLink(KernelObject object) {
+    return object instanceof Link link && link.name().equals(OverlayState.SITES);
   }
 
   /** Stops forwarding frames between remote nodes: while a task moves, they could loop forever. */
@@ -173,9 +192,9 @@ public final class LocalOverlay implements AutoCloseable {
         new Vxlan(name, id, settings.port().orElse(DEFAULT_PORT), uplink.underlay().address(), mtu()), inside);
   }
 
-  /** Creates the interface to other sites for the first member there. */
+  /** Creates the interface to other sites for the first member there, or for the first peer on the internet. */
   private void addSites(Set<KernelObject> put) {
-    if (!sites && put.stream().anyMatch(LocalOverlay::isInOtherSite)) {
+    if (!sites && (expectsTunnelledTraffic() || put.stream().anyMatch(LocalOverlay::isBehindTunnel))) {
       addSites();
       Link link = new Link(OverlayState.SITES, mtu(), Optional.empty(), Optional.of(OverlayState.BRIDGE));
       inside.change(List.of(), List.of(link));
@@ -188,11 +207,13 @@ public final class LocalOverlay implements AutoCloseable {
   private boolean addSites() {
     Uplinks.Uplink tunnel = uplinks.tunnel().orElseThrow(() ->
         new IllegalStateException("this node has no tunnel to other sites, where tasks of network " + settings.name() + " are"));
+    segmentLimit.apply(tunnel.underlay());
     return addVxlan(OverlayState.SITES, settings.vxlanId(), tunnel);
   }
 
-  private static boolean isInOtherSite(KernelObject entry) {
-    return entry instanceof Forwarding forwarding && forwarding.link().equals(OverlayState.SITES);
+  private static boolean isBehindTunnel(KernelObject entry) {
+    return (entry instanceof Forwarding forwarding && forwarding.link().equals(OverlayState.SITES))
+        || (entry instanceof Neighbour neighbour && neighbour.link().equals(OverlayState.SITES));
   }
 
   private static boolean isVxlan(KernelObject object) {

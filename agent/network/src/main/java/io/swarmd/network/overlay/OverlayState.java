@@ -17,8 +17,8 @@ public final class OverlayState {
   public static final String BRIDGE = "br0";
   public static final String VXLAN = "vx0";
 
-  /** The VXLAN interface to nodes of other sites, through encrypted tunnels. Encrypted networks have only the primary one. */
-  static final String SITES = "vxsites";
+  /** The VXLAN interface to other sites and the internet, through encrypted tunnels. Encrypted networks have none. */
+  public static final String SITES = "vxsites";
 
   /** The name prefix of the bridge ports of tasks and of the node itself. */
   public static final String PORT = "hsw";

@@ -7,6 +7,7 @@ import io.swarmd.network.kernel.Forwarding;
 import io.swarmd.network.kernel.KernelObject;
 import io.swarmd.network.kernel.MacAddress;
 import io.swarmd.network.kernel.Neighbour;
+import io.swarmd.network.tunnel.PublicPeers;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -30,15 +31,39 @@ public record Peers(String nodeId, Optional<IpAddress> address, boolean ingress,
     /** All of them: the network is encrypted. */
     record Everywhere() implements TunnelUse {}
 
-    /** Those of other sites, which may have no other way. */
-    record BetweenSites(String ownSite) implements TunnelUse {}
+    /**
+     * Those of other sites, which may have no other way, and those on the internet.
+     *
+     * @param ownSite empty if the managers have not sent it, as they do when there are several
+     */
+    record BetweenSites(Optional<String> ownSite, PublicPeers publicPeers) implements TunnelUse {
 
-    /** None, because this node has no tunnel. */
-    record Nowhere() implements TunnelUse {}
+      public BetweenSites(String ownSite) {
+        this(Optional.of(ownSite), PublicPeers.NONE);
+      }
+
+      boolean includes(NetworkNode node) {
+        return publicPeers.requiresTunnel(node.getNodeId())
+            || (node.hasTunnel() && ownSite.filter(own -> !own.equals(node.getTunnel().getSite())).isPresent());
+      }
+    }
+
+    /** None, because this node has no tunnel. Peers that require one are unreachable. */
+    record Nowhere(PublicPeers publicPeers) implements TunnelUse {
+
+      public Nowhere() {
+        this(PublicPeers.NONE);
+      }
+    }
   }
 
   /** @param tunnelled whether it is the address within the tunnels */
   record Target(IpAddress address, boolean tunnelled) {}
+
+  /** Returns whether peers on the internet may send through the tunnel, even before this node does. */
+  boolean expectsTunnelledTraffic() {
+    return tunnel instanceof TunnelUse.BetweenSites sites && !sites.publicPeers().modes().isEmpty();
+  }
 
   /** Returns the entries for a task on another node. */
   Set<KernelObject> to(NetworkEndpoint task, NetworkNode node) {
@@ -61,9 +86,12 @@ public record Peers(String nodeId, Optional<IpAddress> address, boolean ingress,
 
   /** Returns where a node receives the network's traffic; empty if this node cannot send it there. */
   Optional<Target> target(NetworkNode node) {
+    if (tunnel instanceof TunnelUse.Nowhere none && none.publicPeers().requiresTunnel(node.getNodeId())) {
+      return Optional.empty();
+    }
     boolean tunnelled = switch (tunnel) {
       case TunnelUse.Everywhere all -> true;
-      case TunnelUse.BetweenSites sites -> node.hasTunnel() && !node.getTunnel().getSite().equals(sites.ownSite());
+      case TunnelUse.BetweenSites sites -> sites.includes(node);
       case TunnelUse.Nowhere none -> false;
     };
     return IpAddress.parse(tunnelled ? node.getTunnel().getAddress() : node.getDataAddress())

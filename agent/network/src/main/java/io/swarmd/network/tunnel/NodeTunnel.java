@@ -14,9 +14,12 @@ import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.LinkAddress;
 import io.swarmd.network.kernel.NamespaceGone;
 import io.swarmd.network.kernel.NetworkNamespace;
+import io.swarmd.network.kernel.PolicyRule;
 import io.swarmd.network.kernel.Route;
 import io.swarmd.network.overlay.Underlay;
 import io.swarmd.network.overlay.Uplinks.Uplink;
+import io.swarmd.network.rules.Chain;
+import io.swarmd.network.rules.RuleTable;
 import io.swarmd.network.state.ClusterNetworks;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,6 +57,15 @@ public final class NodeTunnel implements AutoCloseable {
       "ipv4/conf/all/send_redirects", "0", "ipv4/conf/default/send_redirects", "0",
       "ipv6/conf/all/disable_ipv6", "1", "ipv6/conf/default/disable_ipv6", "1");
   private static final Subnet DEFAULT_ROUTE = new Subnet(IpAddress.ofIpv4(0), 0);
+  /**
+   * Tasks of unencrypted networks send larger packets than fit. A VXLAN interface that sees that in its route drops them and
+   * answers by ICMP, which loses datagrams and may never reach the clients of published ports. So it finds a route without a
+   * limit first. A mark then selects the real route, on which the packet is fragmented inside the tunnel.
+   */
+  private static final Route UNLIMITED_ROUTE = new Route(100, DEFAULT_ROUTE, Optional.empty(), LINK, 65_520);
+  private static final PolicyRule UNMARKED = new PolicyRule(false, 100, "lo", 0, 1, UNLIMITED_ROUTE.table());
+  private static final RuleTable MARK_ALL = new RuleTable("ip", "swarmd_tunnel", Map.of(),
+      Map.of("leaving", new Chain(Optional.of("type route hook output priority 0"), List.of("meta mark set 1"))));
 
   private final Environment environment;
   private final String nodeId;
@@ -69,7 +81,8 @@ public final class NodeTunnel implements AutoCloseable {
   private Optional<IpAddress> address = Optional.empty();
   private Optional<Uplink> uplink = Optional.empty();
   private ClusterNetworks state = ClusterNetworks.NOTHING;
-  private PeerPlan plan = new PeerPlan("", Map.of(), Set.of());
+  private PublicPeers publicPeers = PublicPeers.NONE;
+  private PeerPlan plan = PeerPlan.NONE;
   private Optional<Boolean> forwarding = Optional.empty();
   private List<String> ownAddresses = List.of();
   private volatile Optional<TunnelReport> report = Optional.empty();
@@ -105,7 +118,7 @@ public final class NodeTunnel implements AutoCloseable {
       TunnelPeers opened = new TunnelPeers(settings.wireGuard().get().open(kernel.own(), place, LINK, settings.port()));
       peers = Optional.of(opened);
       forwarding = Optional.empty();
-      plan = new PeerPlan("", Map.of(), Set.of());
+      plan = PeerPlan.NONE;
       if (uplink.isEmpty()) {
         takeOver(place, opened.device().publicKey());
       }
@@ -158,7 +171,11 @@ public final class NodeTunnel implements AutoCloseable {
     if (large) {
       plan.neighbours().forEach(other -> wanted.add(new Route(Route.MAIN, new Subnet(other, 32), Optional.empty(), LINK)));
     }
+    wanted.addAll(List.of(UNLIMITED_ROUTE, UNMARKED));
     Set<KernelObject> actual = place.read();
+    if (place.listTable(MARK_ALL.family(), MARK_ALL.name()).isEmpty()) {
+      place.filter(MARK_ALL.replacing());
+    }
     place.change(actual.stream().filter(object -> object instanceof LinkAddress || object instanceof Route)
         .filter(object -> !wanted.contains(object)).toList(),
         wanted.stream().filter(object -> actual.stream().noneMatch(has -> isAsWanted(has, object))).toList());
@@ -196,10 +213,24 @@ public final class NodeTunnel implements AutoCloseable {
     }
   }
 
+  /** Sets the peers on the internet, for the next {@link #update}. */
+  public void setPublicPeers(PublicPeers latest) {
+    publicPeers = latest;
+  }
+
+  public PublicPeers publicPeers() {
+    return publicPeers;
+  }
+
+  /** Returns whether a user has turned the tunnel off. Thread-safe. */
+  public boolean isDisabled() {
+    return settings.disabled();
+  }
+
   /** Exchanges packets with the nodes that this state requires, and forwards packets if it makes this node a relay. */
   public void update(ClusterNetworks latest) {
     state = latest;
-    PeerPlan latestPlan = PeerPlan.of(nodeId, latest);
+    PeerPlan latestPlan = PeerPlan.of(nodeId, latest, publicPeers);
     if (peers.isPresent() && state != ClusterNetworks.NOTHING && !latestPlan.equals(plan)) {
       latestPlan.peers().ifPresent(wanted -> peers.get().set(wanted, environment.now()));
       boolean relay = latestPlan.own().getTunnel().getRelay();
@@ -244,7 +275,7 @@ public final class NodeTunnel implements AutoCloseable {
     // Peers respond only while they accept this node's key.
     if (peers.orElseThrow().device().publicKey().bytes().equals(plan.own().getTunnel().getPublicKey())) {
       Map<String, PeerStatus> found = peers.get().found();
-      found.keySet().removeIf(id -> !state.isReady(id));
+      found.keySet().removeIf(id -> !state.isReady(id) || !plan.isUsed(state.nodes().get(id)));
       reachability.check(Duration.ofNanos(environment.monotonicNanos()), found, peers.get().wanted(), relays());
     }
   }

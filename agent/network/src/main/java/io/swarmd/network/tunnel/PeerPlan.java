@@ -30,11 +30,13 @@ import java.util.stream.Stream;
  * @param nodes all known nodes by id
  * @param members the ids of the nodes in encrypted networks that this node is in, too
  */
-record PeerPlan(String nodeId, Map<String, NetworkNode> nodes, Set<String> members) {
+record PeerPlan(String nodeId, Map<String, NetworkNode> nodes, Set<String> members, PublicPeers publicPeers) {
 
-  static PeerPlan of(String nodeId, ClusterNetworks state) {
+  static final PeerPlan NONE = new PeerPlan("", Map.of(), Set.of(), PublicPeers.NONE);
+
+  static PeerPlan of(String nodeId, ClusterNetworks state, PublicPeers publicPeers) {
     return new PeerPlan(nodeId, state.nodes(), state.networks().values().stream().filter(PeerPlan::isTunnelled)
-        .flatMap(network -> members(network, state.nodes().values())).collect(Collectors.toSet()));
+        .flatMap(network -> members(network, state.nodes().values())).collect(Collectors.toSet()), publicPeers);
   }
 
   private static boolean isTunnelled(NetworkMembers network) {
@@ -58,9 +60,13 @@ record PeerPlan(String nodeId, Map<String, NetworkNode> nodes, Set<String> membe
   }
 
   private boolean isNeeded(NetworkNode node) {
-    return node.hasTunnel() && !node.getNodeId().equals(nodeId)
-        && (own().getTunnel().getRelay() || node.getTunnel().getRelay() || members.contains(node.getNodeId())
-            || !isInSameSite(node));
+    return node.hasTunnel() && !node.getNodeId().equals(nodeId) && (isUsed(node) || publicPeers.contains(node.getNodeId()));
+  }
+
+  /** Returns whether traffic depends on the tunnel to a node. Other peers are only being tested, and need no relay. */
+  boolean isUsed(NetworkNode node) {
+    return own().getTunnel().getRelay() || node.getTunnel().getRelay() || members.contains(node.getNodeId())
+        || !isInSameSite(node) || publicPeers.isEncrypted(node.getNodeId());
   }
 
   private boolean isInSameSite(NetworkNode node) {
@@ -72,7 +78,7 @@ record PeerPlan(String nodeId, Map<String, NetworkNode> nodes, Set<String> membe
     if (nodes.containsKey(nodeId) && !own().hasTunnel()) {
       return Optional.empty();
     }
-    Peers peers = new Peers(own(), relays());
+    Peers peers = new Peers(own(), relays(), publicPeers);
     nodes.values().stream().filter(this::isNeeded).forEach(node -> key(node).ifPresent(key -> peers.add(node, key)));
     return Optional.of(Map.copyOf(peers.byNode));
   }
@@ -81,6 +87,7 @@ record PeerPlan(String nodeId, Map<String, NetworkNode> nodes, Set<String> membe
   Set<IpAddress> neighbours() {
     List<NetworkNode> relays = relays();
     return nodes.values().stream().filter(this::isNeeded).filter(this::isInSameSite)
+        .filter(node -> !publicPeers.contains(node.getNodeId()))
         .filter(node -> NodePath.between(own(), node, relays) instanceof NodePath.Direct)
         .flatMap(node -> IpAddress.parse(node.getTunnel().getAddress()).stream()).collect(Collectors.toSet());
   }
@@ -97,10 +104,12 @@ record PeerPlan(String nodeId, Map<String, NetworkNode> nodes, Set<String> membe
 
     private final NetworkNode own;
     private final List<NetworkNode> relays;
+    private final PublicPeers publicPeers;
     private final Map<String, TunnelPeer> byNode = new HashMap<>();
 
-    Peers(NetworkNode own, List<NetworkNode> relays) {
+    Peers(NetworkNode own, List<NetworkNode> relays, PublicPeers publicPeers) {
       this.own = own;
+      this.publicPeers = publicPeers;
       this.relays = relays;
     }
 
@@ -108,7 +117,7 @@ record PeerPlan(String nodeId, Map<String, NetworkNode> nodes, Set<String> membe
       Set<IpAddress> address = IpAddress.parse(node.getTunnel().getAddress()).stream().collect(Collectors.toSet());
       Optional<InetSocketAddress> endpoint = endpoint(NodePath.endpoint(own.getTunnel(), node.getTunnel()));
       switch (NodePath.between(own, node, relays)) {
-        case NodePath.Direct direct -> put(node, new TunnelPeer(key, endpoint, mustInitiate(node.getTunnel()), address));
+        case NodePath.Direct direct -> put(node, new TunnelPeer(key, endpoint, needsKeepAlive(node), address));
         case NodePath.Relayed relayed -> {
           relays.stream().filter(relay -> relay.getNodeId().equals(relayed.relayId()))
               .forEach(relay -> key(relay).ifPresent(its -> put(relay, new TunnelPeer(its, Optional.empty(), false, address))));
@@ -119,6 +128,11 @@ record PeerPlan(String nodeId, Map<String, NetworkNode> nodes, Set<String> membe
         }
         case NodePath.Missing missing -> { }
       }
+    }
+
+    /** The tests of both ends also open a stateful firewall with a closed port, which must then stay open. */
+    private boolean needsKeepAlive(NetworkNode node) {
+      return mustInitiate(node.getTunnel()) || publicPeers.isEncrypted(node.getNodeId());
     }
 
     /** Returns whether the peer cannot initiate, so that this node must keep the connection open. */

@@ -14,7 +14,10 @@ import io.swarmd.network.kernel.MacAddress;
 import io.swarmd.network.kernel.Neighbour;
 import io.swarmd.network.overlay.Peers.TunnelUse;
 import io.swarmd.network.overlay.Uplinks.Uplink;
+import io.swarmd.network.state.ClusterNetworks;
+import io.swarmd.network.tunnel.PublicPeers;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -75,7 +78,7 @@ class LocalOverlayTest {
     MacAddress gone = MacAddress.parse("02:42:0a:00:07:05");
     MacAddress come = MacAddress.parse("02:42:0a:00:07:08");
     assertThat(inside.changes()).filteredOn(Forwarding.class::isInstance).extracting(object -> ((Forwarding) object).mac())
-        .containsExactly(gone, come);
+        .containsExactly(come, gone);
     assertThat(inside.read()).filteredOn(Neighbour.class::isInstance).hasSize(4);
   }
 
@@ -135,6 +138,40 @@ class LocalOverlayTest {
     overlay.updatePeers(new Cluster().node("other", "192.0.2.2", true).task(7, "web", "other", 5, true).state(), "net7", PEERS);
     overlay.repair();
     assertThat(inside.vxlan("vxsites")).isEmpty();
+  }
+
+  private static Peers withPublicPeer(TunnelUse tunnel) {
+    return new Peers("me", PEERS.address(), false, List.of(), tunnel);
+  }
+
+  private static ClusterNetworks publicPeer() {
+    NetworkNode.Builder peer = NetworkNode.newBuilder().setNodeId("peer").setDataAddress("192.88.99.3").setReady(true);
+    peer.getTunnelBuilder().setAddress("100.64.0.3");
+    return new Cluster().node(peer.build()).task(7, "web", "peer", 5, true).state();
+  }
+
+  @Test
+  void acceptsTrafficFromTheTunnelBeforeItSendsThere() {
+    createOverlay().updatePeers(publicPeer(), "net7",
+        withPublicPeer(new TunnelUse.BetweenSites(Optional.empty(), new PublicPeers(Map.of("peer", PublicPeers.Mode.CLEAR)))));
+
+    createOverlay().repair();
+
+    assertThat(inside.vxlan("vxsites")).as("also after a restart").isPresent();
+    assertThat(inside.read()).filteredOn(Forwarding.class::isInstance)
+        .containsExactly(new Forwarding("vx0", MacAddress.parse("02:42:0a:00:07:05"), address("192.88.99.3")));
+  }
+
+  @Test
+  void encryptedPeerIsUnreachableAfterARestartWithoutTunnel() {
+    PublicPeers encrypted = new PublicPeers(Map.of("peer", PublicPeers.Mode.ENCRYPTED));
+    createOverlay().updatePeers(publicPeer(), "net7", withPublicPeer(new TunnelUse.BetweenSites(Optional.of(""), encrypted)));
+    assertThat(inside.read()).contains(new Forwarding("vxsites", MacAddress.parse("02:42:0a:00:07:05"), address("100.64.0.3")));
+
+    new LocalOverlay(inside, new Families(true), SETTINGS, new Uplinks(new Uplink(kernel.own(), UNDERLAY), Optional.empty()))
+        .updatePeers(publicPeer(), "net7", withPublicPeer(new TunnelUse.Nowhere(encrypted)));
+
+    assertThat(inside.read()).filteredOn(Forwarding.class::isInstance).isEmpty();
   }
 
   private static IpAddress address(String text) {

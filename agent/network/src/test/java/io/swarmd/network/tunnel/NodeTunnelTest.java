@@ -87,6 +87,7 @@ class NodeTunnelTest {
     tunnel.update(state(Sites.open(1), Sites.relay(2), Sites.behind("203.0.113.1", 5)));
 
     assertThat(inside.read()).filteredOn(Route.class::isInstance).containsExactlyInAnyOrder(
+        new Route(100, Subnet.parse("0.0.0.0/0").orElseThrow(), Optional.empty(), "wg0", 65_520),
         new Route(Route.MAIN, Subnet.parse("0.0.0.0/0").orElseThrow(), Optional.empty(), "wg0", 1420),
         new Route(Route.MAIN, Subnet.parse("100.64.0.2/32").orElseThrow(), Optional.empty(), "wg0"));
   }

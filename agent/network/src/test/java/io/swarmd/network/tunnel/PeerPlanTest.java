@@ -25,7 +25,7 @@ class PeerPlanTest {
   }
 
   private static Map<String, TunnelPeer> peers(int node, ClusterNetworks state) {
-    return PeerPlan.of("n" + node, state).peers().orElseThrow();
+    return PeerPlan.of("n" + node, state, PublicPeers.NONE).peers().orElseThrow();
   }
 
   private static IpAddress inner(int number) {
@@ -39,6 +39,17 @@ class PeerPlanTest {
         .task(7, "web", "n6", 6, true);
 
     assertThat(peers(5, cluster.state())).isEmpty();
+  }
+
+  @Test
+  void publicPeersAreKeptAliveOnceTheyAreEncrypted() {
+    PublicPeers modes = new PublicPeers(Map.of("n6", PublicPeers.Mode.CLEAR, "n7", PublicPeers.Mode.ENCRYPTED));
+    PeerPlan plan = PeerPlan.of("n5", state(Sites.open(5), Sites.open(6), Sites.open(7)), modes);
+
+    assertThat(plan.peers().orElseThrow().get("n6").keepAlive()).isFalse();
+    assertThat(plan.peers().orElseThrow().get("n7").keepAlive()).isTrue();
+    assertThat(plan.isUsed(Sites.open(6))).as("may need a relay").isFalse();
+    assertThat(plan.isUsed(Sites.open(7))).as("may need a relay").isTrue();
   }
 
   @Test
@@ -90,7 +101,7 @@ class PeerPlanTest {
   void aNodeWhoseKeyIsNotAdmittedChangesNothing() {
     NetworkNode withoutTunnel = Sites.open(5).toBuilder().clearTunnel().build();
 
-    assertThat(PeerPlan.of("n5", state(withoutTunnel, Sites.open(6))).peers()).isEmpty();
+    assertThat(PeerPlan.of("n5", state(withoutTunnel, Sites.open(6)), PublicPeers.NONE).peers()).isEmpty();
     assertThat(peers(9, state(Sites.open(6)))).as("a node without networks").isEmpty();
   }
 

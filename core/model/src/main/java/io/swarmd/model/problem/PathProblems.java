@@ -4,8 +4,8 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.v1.Problem;
 import io.swarmd.model.node.NodeName;
-import io.swarmd.model.node.NodeSite;
 import io.swarmd.model.node.PathFault;
+import io.swarmd.model.node.TrafficEncryption;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -44,13 +44,17 @@ public final class PathProblems {
     return ProblemRules.of(KIND, KIND + " " + one.getId() + " " + other.getId(), names, fault.symptom() + "; " + advice).build();
   }
 
-  /** Between sites, plain networks use the tunnel too. */
   private static String ports(Node one, Node other, PathFault fault) {
     boolean haveTunnels = one.getDescription().hasTunnel() && other.getDescription().hasTunnel();
-    if (haveTunnels && (fault == PathFault.TUNNEL || !NodeSite.of(one).equals(NodeSite.of(other)))) {
-      return Stream.of(one, other).map(node -> Integer.toString(node.getDescription().getTunnel().getPort())).distinct()
-          .collect(Collectors.joining(" or "));
+    if (haveTunnels && (fault == PathFault.TUNNEL || TrafficEncryption.isUsed(one, other))) {
+      return tunnelPorts(one, other);
     }
     return Integer.toString(one.getVXLANUDPPort() == 0 ? DEFAULT_VXLAN_PORT : one.getVXLANUDPPort());
+  }
+
+  /** Returns the UDP port of the tunnels of two nodes, or both ports if they differ. */
+  public static String tunnelPorts(Node one, Node other) {
+    return Stream.of(one, other).map(node -> Integer.toString(node.getDescription().getTunnel().getPort())).distinct()
+        .collect(Collectors.joining(" or "));
   }
 }

@@ -28,6 +28,7 @@ import io.swarmd.api.v1.DoorKeys;
 import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.HostCertificate;
 import io.swarmd.api.v1.IssuedChain;
+import io.swarmd.api.v1.MachineNetwork;
 import io.swarmd.api.v1.OidcProvider;
 import io.swarmd.api.v1.ReplacedData;
 import io.swarmd.api.v1.Rollout;
@@ -153,6 +154,8 @@ public record NewField(FieldDescriptor field, Release since, MixedVersionAction 
       write(VolumeRun.getDescriptor(), "fetched", Release.SEVENTH),
       write(VolumeRun.getDescriptor(), "is_test", Release.SEVENTH),
       write(AccessPolicy.getDescriptor(), "revocations", Release.SEVENTH),
+      write(MachineNetwork.getDescriptor(), "unencrypted_node_ids", Release.EIGHTH),
+      write(MachineNetwork.getDescriptor(), "tunnel_disabled", Release.EIGHTH),
       drop(Task.getDescriptor(), "gate", Release.SEVENTH, "a readiness gate"));
 
   private static final Map<Descriptor, List<NewField>> GATED =

@@ -72,6 +72,9 @@ public enum NextStep {
 
   // Networks.
   CHECK_PATHS("test it: swarmctl network check NETWORK"),
+  OPEN_TUNNEL_PORT("open UDP port %s between them, also in the provider's firewall"),
+  ENABLE_WIREGUARD("fix that on %s, and restart swarmd there"),
+  REPLACE_ENGINE("run swarmd on %s, or use a private network: docs/services/networks.md#encryption-over-the-internet"),
   CHANGE_SUBNET("recreate the network with another subnet: docs/operate/provider-networks.md"),
   RESTORE_INTERFACE("bring that interface up, or start swarmd with another --data-path-addr"),
   RESTART_ENGINE("restart Docker on that node, and remove \"flush ruleset\" from its firewall configuration"),

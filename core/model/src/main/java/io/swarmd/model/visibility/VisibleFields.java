@@ -59,7 +59,7 @@ public final class VisibleFields {
       IndexEntry key val
       IssuanceStatus err
       LimitedRun exceeded
-      MachineNetwork addresses routes
+      MachineNetwork addresses routes unencrypted_node_ids
       ManagerStatus addr
       Mount source target
       Mount.VolumeOptions subpath

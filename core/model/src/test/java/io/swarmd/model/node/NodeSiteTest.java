@@ -27,4 +27,11 @@ class NodeSiteTest {
     node.getDescriptionBuilder().getEngineBuilder().putLabels(NetworkLabels.ADDRESS, forTraffic);
     assertThat(NodeSite.of(node.build())).isEqualTo(site);
   }
+
+  @ParameterizedTest
+  @CsvSource({"192.88.99.2, true", "172.32.0.1, true", "2002:c058:6302::1, true", "172.31.0.1, false", "100.100.1.1, false",
+      "127.0.0.1, false", "fd00::1, false", "198.51.100.2, false", "2001:db8::2, false", "'', false"})
+  void publicAddressesAreThoseThatTheInternetRoutes(String address, boolean isPublic) {
+    assertThat(NodeSite.isPublic(address)).isEqualTo(isPublic);
+  }
 }

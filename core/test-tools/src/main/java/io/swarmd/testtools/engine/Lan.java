@@ -57,6 +57,19 @@ public final class Lan implements AutoCloseable {
     inHub("ip", "link", "set", "bridge0", "up");
   }
 
+  /**
+   * Machines get addresses that count as public: 192.88.99.2 and up. That was the anycast range of 6to4 relays, and belongs to
+   * nobody now. No packet leaves the switch.
+   */
+  public static Lan withPublicAddresses(Path directory) {
+    return new Lan(directory, Machine.start("switch", directory), "192.88.99.");
+  }
+
+  /** The switch, whose interface {@code bridge0} sees all packets. */
+  public Machine hub() {
+    return hub;
+  }
+
   /** As at a hosting provider: ICMP is filtered, and each machine also has a routed {@link #privateAddress} with MTU 1450. */
   public static Lan atProvider(Path directory) {
     Lan lan = new Lan(directory);

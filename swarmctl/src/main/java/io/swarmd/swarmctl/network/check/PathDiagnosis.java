@@ -6,6 +6,7 @@ import io.swarmd.api.v1.WayFault;
 import io.swarmd.api.v1.WayFault.Kind;
 import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.node.NetworkLabels;
+import io.swarmd.model.node.TrafficEncryption;
 import io.swarmd.swarmctl.text.NameList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
  * Finds the likely causes of failed paths.
  *
  * @param nodes by id
- * @param tunnelled whether all traffic of the network goes through encrypted tunnels; between sites it always does
+ * @param tunnelled whether all traffic of the network goes through encrypted tunnels; over the internet it does anyway
  * @param dataPort the UDP port of traffic outside the tunnels
  * @param mtu the size of the largest packet that tasks may send
  */
@@ -130,7 +131,7 @@ record PathDiagnosis(Map<String, NodeAddresses> nodes, boolean tunnelled, int da
 
   private Cause cause(Pair pair) {
     boolean sameSite = pair.one().site().equals(pair.other().site());
-    if (sameSite && !tunnelled) {
+    if (sameSite && !tunnelled && !TrafficEncryption.isUsed(pair.one().node(), pair.other().node())) {
       return new Cause(Kind.PORT_CLOSED, "open UDP port " + dataPort
           + (pair.nodes().anyMatch(NodeAddresses::isDockerEngine) ? ", and for Docker Engines port 7946 (TCP and UDP)," : "")
           + " in the firewalls there. If it is open, others may not reach the address in the label "

@@ -2,11 +2,13 @@ package io.swarmd.simulation.advice;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.api.v1.Problem;
 import io.swarmd.model.node.ExecutorFailure;
+import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.status.NextStep;
@@ -73,6 +75,26 @@ class NodeAdviceTest extends AdvisedSwarm {
   void blockedPath() {
     report(node -> node.getEngineBuilder().putLabels(NetworkLabels.BROKEN_PATHS, "manager-1=vxlan"));
     awaitAdvice(NextStep.CHECK_PATHS);
+    report(_ -> { });
+  }
+
+  @Test
+  void unencryptedTraffic() {
+    Consumer<NodeDescription.Builder> onInternet =
+        node -> node.getEngineBuilder().putLabels(NetworkLabels.ADDRESS, "192.88.99.2");
+    report(onInternet);
+    awaitAdvice(NextStep.ENABLE_WIREGUARD, "w1");
+    report(onInternet.andThen(node -> node.getEngineBuilder().removeLabels(NetworkLabels.CARRIES)
+        .removeLabels(NetworkCarrier.EXECUTOR_LABEL)));
+    awaitAdvice(NextStep.REPLACE_ENGINE, "w1");
+    NodeDescription.Builder manager = describe("manager-1").toBuilder();
+    manager.getTunnelBuilder().setPort(51_820).setPublicKey(ByteString.copyFromUtf8("m".repeat(32)));
+    node("manager-1").changeHardware(manager.build());
+    report(onInternet.andThen(node -> {
+      node.getTunnelBuilder().setPort(51_820).setPublicKey(ByteString.copyFromUtf8("w".repeat(32)));
+      node.getNetworkBuilder().addUnencryptedNodeIds("manager-1");
+    }));
+    awaitAdvice(NextStep.OPEN_TUNNEL_PORT, 51_820);
     report(_ -> { });
   }
 

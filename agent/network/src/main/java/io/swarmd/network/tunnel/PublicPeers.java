@@ -1,0 +1,40 @@
+package io.swarmd.network.tunnel;
+
+import java.util.Map;
+
+/**
+ * How this node sends task traffic to the nodes that it reaches over the internet. Nodes that never encrypt are not listed.
+ *
+ * @param modes by node id
+ */
+public record PublicPeers(Map<String, Mode> modes) {
+
+  public static final PublicPeers NONE = new PublicPeers(Map.of());
+
+  /** In each mode, the node accepts the peer's traffic both through the tunnel and in clear text. */
+  public enum Mode {
+    /** A new peer: traffic goes through the tunnel, which has not passed its test yet. */
+    TRIAL,
+    /** Traffic goes in clear text until the tunnel passes its test. */
+    CLEAR,
+    /** Traffic goes through the tunnel, and is dropped while that does not work. */
+    ENCRYPTED
+  }
+
+  public PublicPeers {
+    modes = Map.copyOf(modes);
+  }
+
+  boolean contains(String nodeId) {
+    return modes.containsKey(nodeId);
+  }
+
+  boolean isEncrypted(String nodeId) {
+    return modes.get(nodeId) == Mode.ENCRYPTED;
+  }
+
+  /** Returns whether no traffic may go to the node in clear text. */
+  public boolean requiresTunnel(String nodeId) {
+    return modes.getOrDefault(nodeId, Mode.CLEAR) != Mode.CLEAR;
+  }
+}

@@ -1,0 +1,96 @@
+package io.swarmd.network.tunnel;
+
+import io.swarmd.model.address.IpAddress;
+import io.swarmd.network.kernel.KernelException;
+import io.swarmd.network.kernel.NetworkNamespace;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Exchanges datagrams with the daemons of other nodes inside the tunnel, on the route that VXLAN packets take. Unlike a kernel's
+ * reply to a ping, a daemon's reply shows that its networks accept traffic from the tunnel. WireGuard authenticates the sender's
+ * address. Never blocks. Not thread-safe.
+ */
+final class TunnelEcho implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(TunnelEcho.class);
+  /** That of the echo protocol. It exists only in the tunnel's namespace, and cannot be a data path port. */
+  private static final int PORT = 7;
+  private static final int IP_AND_UDP_HEADER_BYTES = 28;
+  private static final int MAX_PACKET_BYTES = 65_000;
+  private static final int MAX_READS = 1024;
+  /** The first byte of a datagram. The rest is padding. */
+  private static final byte REQUEST = 1;
+  private static final byte REPLY = 2;
+
+  private final NetworkNamespace namespace;
+  private final DatagramChannel channel;
+  private final ByteBuffer received = ByteBuffer.allocate(MAX_PACKET_BYTES);
+
+  TunnelEcho(NetworkNamespace namespace) {
+    this.namespace = namespace;
+    this.channel = namespace.datagram(new InetSocketAddress("0.0.0.0", PORT));
+    try {
+      channel.configureBlocking(false);
+    } catch (IOException failure) {
+      close();
+      throw new KernelException("cannot open a socket in the tunnel: " + failure.getMessage(), 0);
+    }
+  }
+
+  boolean isIn(NetworkNamespace other) {
+    return namespace == other;
+  }
+
+  /** @param packetBytes the size of the IP packet, and of the reply */
+  void request(IpAddress peer, int packetBytes) {
+    send(ByteBuffer.allocate(Math.min(packetBytes, MAX_PACKET_BYTES) - IP_AND_UDP_HEADER_BYTES).put(0, REQUEST),
+        new InetSocketAddress(InetAddress.ofLiteral(peer.toString()), PORT));
+  }
+
+  private void send(ByteBuffer datagram, InetSocketAddress to) {
+    try {
+      channel.send(datagram, to);
+    } catch (IOException refused) {
+      log.debug("cannot test the tunnel to {}: {}", to, refused.toString());
+    }
+  }
+
+  /** Answers the waiting requests of these peers. Returns those whose replies have arrived. */
+  Set<IpAddress> exchange(Set<IpAddress> peers) {
+    Set<IpAddress> replied = new HashSet<>();
+    try {
+      for (int reads = 0; reads < MAX_READS && channel.receive(received.clear()) instanceof InetSocketAddress sender; reads++) {
+        Optional<IpAddress> peer = IpAddress.parse(sender.getAddress().getHostAddress()).filter(peers::contains);
+        if (peer.isEmpty() || received.position() == 0) {
+          continue;
+        }
+        if (received.get(0) == REQUEST) {
+          send(received.flip().put(0, REPLY), sender);
+        } else if (received.get(0) == REPLY) {
+          replied.add(peer.get());
+        }
+      }
+    } catch (IOException failure) {
+      log.debug("cannot read the tests of the tunnel: {}", failure.toString());
+    }
+    return replied;
+  }
+
+  @Override
+  public void close() {
+    try {
+      channel.close();
+    } catch (IOException failure) {
+      log.debug("cannot close the socket in the tunnel: {}", failure.toString());
+    }
+  }
+}
