@@ -129,7 +129,7 @@ class ItemsTest {
   void usesAdvertisedAddressElseObservedOne() {
     Node.Builder node = NetworkSamples.node("n", NodeStatus.State.READY).toBuilder()
         .addAttachments(NetworkSamples.attachment("net", "10.0.1.9/24"));
-    assertThat(itemOf(node.build())).isEqualTo(NetworkNode.newBuilder().setNodeId("n").setDataAddress("192.0.2.1")
+    assertThat(itemOf(node.build())).isEqualTo(NetworkNode.newBuilder().setNodeId("n").setDataAddress("192.168.2.1")
         .addIngressAddresses("10.0.0.2/24").setReady(true).setEncryption(NetworkNode.Encryption.UNSUPPORTED).build());
 
     node.getDescriptionBuilder().getEngineBuilder().putLabels(NetworkLabels.ADDRESS, "198.51.100.7");
@@ -155,17 +155,17 @@ class ItemsTest {
 
   @ParameterizedTest
   @CsvSource({
-      "192.0.2.1, '', '', '', 192.0.2.1:51820, 192.0.2.1:51820",
-      "127.0.0.1, '', '', '', 192.0.2.1:51820, 192.0.2.1:51820",
-      "203.0.113.9, '', '', 203.0.113.9, 192.0.2.1:51820, ''",
-      "203.0.113.9, '', 203.0.113.9:7000, 203.0.113.9, 192.0.2.1:51820, 203.0.113.9:7000",
+      "192.168.2.1, '', '', '', 192.168.2.1:51820, 192.168.2.1:51820",
+      "127.0.0.1, '', '', '', 192.168.2.1:51820, 192.168.2.1:51820",
+      "203.0.113.9, '', '', 203.0.113.9, 192.168.2.1:51820, ''",
+      "203.0.113.9, '', 203.0.113.9:7000, 203.0.113.9, 192.168.2.1:51820, 203.0.113.9:7000",
       "::1, 2001:db8::1, '', '', [2001:db8::1]:51820, [2001:db8::1]:51820",
       "2001:DB8::2, 2001:db8:0::2, '', '', [2001:db8:0::2]:51820, [2001:db8:0::2]:51820"})
   void aNodeBehindARouterIsReachedFromItsSiteOnly(
       String seenAt, String ownIpv6, String reported, String site, String inside, String outside) {
     Node.Builder node = NetworkSamples.withTunnel(NetworkSamples.node("n", NodeStatus.State.READY), seenAt).toBuilder();
     node.getDescriptionBuilder().getTunnelBuilder().setOutsideEndpoint(reported);
-    node.getDescriptionBuilder().getEngineBuilder().putLabels(NetworkLabels.ADDRESS, "192.0.2.1");
+    node.getDescriptionBuilder().getEngineBuilder().putLabels(NetworkLabels.ADDRESS, "192.168.2.1");
     if (!ownIpv6.isEmpty()) {
       node.getDescriptionBuilder().getTunnelBuilder().addOwnAddresses(ownIpv6);
       node.getDescriptionBuilder().getEngineBuilder().putLabels(NetworkLabels.ADDRESS, ownIpv6);
@@ -179,7 +179,7 @@ class ItemsTest {
   @Tag("encrypted-networks-16")
   void nodeWithRejectedKeyHasNoTunnel() {
     Node.Builder node =
-        NetworkSamples.withTunnel(NetworkSamples.node("n", NodeStatus.State.READY), "192.0.2.1").toBuilder();
+        NetworkSamples.withTunnel(NetworkSamples.node("n", NodeStatus.State.READY), "192.168.2.1").toBuilder();
     assertThat(itemOf(node.build()).hasTunnel()).isTrue();
     node.getTunnelBuilder().clearPublicKey().setRefusal("node m has the same key");
     assertThat(itemOf(node.build()).hasTunnel()).isFalse();
@@ -193,7 +193,7 @@ class ItemsTest {
   @Test
   void aDockerEngineIsReachedWhereItWasSeenAndSendsFromItsBalancers() {
     assertThat(itemOf(engine())).matches(node -> node.getEngine() && node.getReady())
-        .extracting(NetworkNode::getDataAddress).isEqualTo("192.0.2.1");
+        .extracting(NetworkNode::getDataAddress).isEqualTo("192.168.2.1");
     assertThat(EngineItems.balancers(engine())).hasSize(2).contains(NetworkEndpoint.newBuilder()
         .setTaskId("e").setNodeId("e").setNetworkId("net").addAddresses("10.0.1.9/24").build());
     assertThat(EngineItems.balancers(NetworkSamples.node("n", NodeStatus.State.READY))).isEmpty();

@@ -16,6 +16,7 @@ import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.dispatcher.network.PublishedServices.ServiceItems;
 import io.swarmd.dispatcher.network.TopicUpdater.GossipRelays;
 import io.swarmd.model.network.NetworkTraits;
+import io.swarmd.model.node.NodeSite;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.rules.ReadinessGate;
@@ -122,12 +123,13 @@ public final class NeededItems {
         .map(Node::getId).sorted().limit(3).collect(Collectors.toSet());
   }
 
-  /** Relays need all nodes with a tunnel, these need the relays, and each needs itself. */
+  /** Relays need all nodes with a tunnel, these need the relays, and each needs itself. With a public address, all need all. */
   private boolean needsForTunnel(String nodeId, NetworkNode other) {
     boolean ingressEncrypted = overlays.stream()
         .anyMatch(network -> ingress.equals(Optional.of(network.getId())) && NetworkTraits.tunnelled(network));
+    boolean hasPublic = withTunnel.stream().anyMatch(node -> NodeSite.isPublic(node.getDataAddress()));
     return other.hasTunnel() && withTunnel.stream().anyMatch(node -> node.getNodeId().equals(nodeId))
-        && (other.getNodeId().equals(nodeId) && (needRelays() || ingressEncrypted)
+        && (hasPublic || other.getNodeId().equals(nodeId) && (needRelays() || ingressEncrypted)
             || relays().contains(nodeId) || relays().contains(other.getNodeId()));
   }
 

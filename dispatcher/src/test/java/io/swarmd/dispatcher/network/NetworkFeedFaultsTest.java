@@ -165,7 +165,8 @@ class NetworkFeedFaultsTest {
 
     /** Sites, unreachable nodes and relays come and go. */
     private Node withTunnel(Node node) {
-      Node.Builder connected = NetworkSamples.withTunnel(node, random.nextInt(5) == 0 ? "203.0.113.9" : "192.0.2.1",
+      String otherSite = random.nextInt(4) == 0 ? "203.0.113.9" : "192.168.113.9";
+      Node.Builder connected = NetworkSamples.withTunnel(node, random.nextInt(5) == 0 ? otherSite : "192.168.2.1",
           random.nextInt(9) == 0 ? new String[] {nodeId()} : new String[0]).toBuilder();
       connected.getSpecBuilder().getAnnotationsBuilder().putLabels("swarmd.relay", String.valueOf(random.nextInt(4) == 0));
       return connected.setRole(random.nextBoolean() ? NodeRole.MANAGER : NodeRole.WORKER).build();

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
 class NetworkFeedTest {
 
   /** Where the managers see nodes that are not behind a router. */
-  private static final String SITE = "192.0.2.1";
+  private static final String SITE = "192.168.2.1";
 
   private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
   private final StoreFixture store = StoreFixture.leading(environment);
@@ -421,7 +421,7 @@ class NetworkFeedTest {
     store.commit(withTunnel("c", SITE), withTunnel("d", SITE));
     RecordingOutlet<NetworksMessage> outlet = quiet("c");
     Node.Builder onInternet = withTunnel("e", SITE).toBuilder();
-    onInternet.getDescriptionBuilder().getEngineBuilder().putLabels(NetworkLabels.ADDRESS, "192.88.99.2");
+    onInternet.getDescriptionBuilder().getEngineBuilder().putLabels(NetworkLabels.ADDRESS, "198.51.100.2");
 
     store.commit(onInternet.build());
     environment.runFor(Duration.ofSeconds(1));
@@ -435,7 +435,7 @@ class NetworkFeedTest {
     for (String id : List.of("m1", "m2", "m3", "m4")) {
       store.commit(manager(withTunnel(id, SITE)));
     }
-    store.commit(withTunnel("a", SITE), withTunnel("c", "203.0.113.9"));
+    store.commit(withTunnel("a", SITE), withTunnel("c", "192.168.113.9"));
     assertThat(relaysIn(watch("c", 0))).containsExactly("m1", "m2", "m3");
 
     RecordingOutlet<NetworksMessage> outlet = quiet("c");
@@ -446,7 +446,7 @@ class NetworkFeedTest {
     assertThat(ReceivedItems.after(watch("a", 0).take()).items()).as("the relay knows all nodes with a tunnel")
         .filteredOn(item -> item.getNode().hasTunnel()).hasSize(6);
 
-    store.commit(relay(withTunnel("c", "203.0.113.9"), true), relay(withTunnel("a", SITE), false));
+    store.commit(relay(withTunnel("c", "192.168.113.9"), true), relay(withTunnel("a", SITE), false));
     assertThat(relaysIn(watch("a", 0))).as("c cannot be reached from outside").containsExactly("m1", "m2", "m3");
   }
 
@@ -467,7 +467,7 @@ class NetworkFeedTest {
   @Test
   @Tag("encrypted-networks-15")
   void aRemovedNodeIsCutOffAtOnce() {
-    store.commit(withTunnel("a", SITE), withTunnel("b", SITE), withTunnel("c", "203.0.113.9"), manager(withTunnel("m1", SITE)));
+    store.commit(withTunnel("a", SITE), withTunnel("b", SITE), withTunnel("c", "192.168.113.9"), manager(withTunnel("m1", SITE)));
     RecordingOutlet<NetworksMessage> near = quiet("a");
     RecordingOutlet<NetworksMessage> relay = quiet("m1");
     store.commit(in("b2", "b", TaskState.ASSIGNED), withTunnel("d", SITE));

@@ -46,19 +46,19 @@ final class NetworkSamples {
   /** A node that supports overlay networks and has an address in the ingress network. */
   static Node node(String id, NodeStatus.State state) {
     Node.Builder node = Samples.node(id, state).toBuilder();
-    node.getStatusBuilder().setAddr("192.0.2.1");
+    node.getStatusBuilder().setAddr("192.168.2.1");
     node.getDescriptionBuilder().setHostname("host-" + id).getEngineBuilder()
         .putLabels(NetworkLabels.CARRIES, NetworkLabels.OVERLAY);
     return node.addAttachments(attachment("ingress", "10.0.0.2/24")).build();
   }
 
-  /** A node with an admitted key. It is in a site of its own if the managers see it at another address than 192.0.2.1. */
+  /** A node with an admitted key. It is in a site of its own if the managers see it at another address than 192.168.2.1. */
   static Node withTunnel(Node node, String seenAt, String... unreachableIds) {
     ByteString key = ByteString.copyFromUtf8("key of " + node.getId());
     Node.Builder builder = node.toBuilder();
     builder.getStatusBuilder().setAddr(seenAt);
     builder.getDescriptionBuilder().setTunnel(TunnelReport.newBuilder().setPublicKey(key).setPort(51820)
-        .addOwnAddresses("192.0.2.1").addAllUnreachableNodeIds(List.of(unreachableIds)));
+        .addOwnAddresses("192.168.2.1").addAllUnreachableNodeIds(List.of(unreachableIds)));
     return builder.setTunnel(TunnelAdmission.newBuilder().setPublicKey(key).setAddress("100.64.0.7")).build();
   }
 

@@ -58,7 +58,7 @@ class ProxyItemsTest {
       *.x.test users=plain,a.x.test | a.x.test/docs       | open
       *.test users=plain            | a.x.test/docs       | open
       a.x.test users=hashed         | a.x.test/docs       | by access
-      a.x.test allow=192.0.2.1      | a.x.test/docs plain | by access
+      a.x.test allow=192.168.2.1      | a.x.test/docs plain | by access
       a.x.test plain users=plain    | a.x.test/docs plain | by password
       a.x.test users=plain          | a.x.test/docs plain | would be sent without TLS
       a.x.test users=missing        | a.x.test/docs       | route a.x.test restricts access

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The machines of the guides: {@code m1}, {@code m2}, {@code m3}, {@code w1} and {@code w2} with the addresses 198.51.100.2 to
- * 198.51.100.6, and for some pages {@code m4} and {@code ca} with the next two. {@code swarmd} and {@code swarmctl} are
+ * The machines of the guides: {@code m1}, {@code m2}, {@code m3}, {@code w1} and {@code w2} with the addresses 192.168.100.2 to
+ * 192.168.100.6, and for some pages {@code m4} and {@code ca} with the next two. {@code swarmd} and {@code swarmctl} are
  * installed but not running, and {@code /mnt} is on a file server.
  */
 final class GuideMachines implements AutoCloseable {

@@ -145,7 +145,7 @@ class LocalOverlayTest {
   }
 
   private static ClusterNetworks publicPeer() {
-    NetworkNode.Builder peer = NetworkNode.newBuilder().setNodeId("peer").setDataAddress("192.88.99.3").setReady(true);
+    NetworkNode.Builder peer = NetworkNode.newBuilder().setNodeId("peer").setDataAddress("198.51.100.3").setReady(true);
     peer.getTunnelBuilder().setAddress("100.64.0.3");
     return new Cluster().node(peer.build()).task(7, "web", "peer", 5, true).state();
   }
@@ -159,7 +159,7 @@ class LocalOverlayTest {
 
     assertThat(inside.vxlan("vxsites")).as("also after a restart").isPresent();
     assertThat(inside.read()).filteredOn(Forwarding.class::isInstance)
-        .containsExactly(new Forwarding("vx0", MacAddress.parse("02:42:0a:00:07:05"), address("192.88.99.3")));
+        .containsExactly(new Forwarding("vx0", MacAddress.parse("02:42:0a:00:07:05"), address("198.51.100.3")));
   }
 
   @Test

@@ -12,8 +12,6 @@ public final class NodeSite {
   private static final List<Subnet> LOOPBACK = subnets("127.0.0.0/8", "::1/128");
   private static final List<Subnet> PRIVATE = subnets("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10",
       "127.0.0.0/8", "169.254.0.0/16", "fc00::/7", "fe80::/10", "::1/128");
-  /** Reserved for examples and test networks. The internet does not route them either. */
-  private static final List<Subnet> DOCUMENTATION = subnets("192.0.2.0/24", "198.51.100.0/24", "203.0.113.0/24", "2001:db8::/32");
 
   private NodeSite() {}
 
@@ -42,9 +40,9 @@ public final class NodeSite {
     return IpAddress.parse(address).filter(parsed -> isIn(PRIVATE, parsed)).isPresent();
   }
 
-  /** Whether the internet routes the address; false for an invalid address. */
+  /** Whether packets for the address may cross the internet; false for an invalid address. */
   public static boolean isPublic(String address) {
-    return IpAddress.parse(address).filter(parsed -> !isIn(PRIVATE, parsed) && !isIn(DOCUMENTATION, parsed)).isPresent();
+    return IpAddress.parse(address).filter(parsed -> !isIn(PRIVATE, parsed)).isPresent();
   }
 
   private static boolean isIn(List<Subnet> subnets, IpAddress address) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class EncryptionStatusesTest {
 
-  private static final String PUBLIC = "192.88.99.2";
+  private static final String PUBLIC = "198.51.100.2";
 
   private static Node.Builder engine(String name, String address) {
     Node.Builder node = Node.newBuilder().setId(name);

@@ -8,8 +8,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * An isolated network of test machines, connected by a switch. Machines get the addresses 198.51.100.2 and up, in the order in
- * which they are added. This range is reserved for documentation, so nothing else uses it.
+ * An isolated network of test machines, connected by a switch. Machines get the private addresses 192.168.100.2 and up, in
+ * the order in which they are added.
  */
 public final class Lan implements AutoCloseable {
 
@@ -45,7 +45,7 @@ public final class Lan implements AutoCloseable {
 
   /** @param directory for the files of its machines */
   public Lan(Path directory) {
-    this(directory, Machine.start("switch", directory), "198.51.100.");
+    this(directory, Machine.start("switch", directory), "192.168.100.");
   }
 
   private Lan(Path directory, Machine hub, String prefix) {
@@ -57,12 +57,9 @@ public final class Lan implements AutoCloseable {
     inHub("ip", "link", "set", "bridge0", "up");
   }
 
-  /**
-   * Machines get addresses that count as public: 192.88.99.2 and up. That was the anycast range of 6to4 relays, and belongs to
-   * nobody now. No packet leaves the switch.
-   */
+  /** Machines get 198.51.100.2 and up, which count as public. The range is reserved for documentation. */
   public static Lan withPublicAddresses(Path directory) {
-    return new Lan(directory, Machine.start("switch", directory), "192.88.99.");
+    return new Lan(directory, Machine.start("switch", directory), "198.51.100.");
   }
 
   /** The switch, whose interface {@code bridge0} sees all packets. */
@@ -72,7 +69,7 @@ public final class Lan implements AutoCloseable {
 
   /** As at a hosting provider: ICMP is filtered, and each machine also has a routed {@link #privateAddress} with MTU 1450. */
   public static Lan atProvider(Path directory) {
-    Lan lan = new Lan(directory);
+    Lan lan = withPublicAddresses(directory);
     lan.inHub("bash", "-e", "-c", PROVIDER);
     lan.hasPrivateNetwork = true;
     return lan;

@@ -40,7 +40,7 @@ import java.util.function.UnaryOperator;
 public final class SimulatedMachine implements TaskExecutor, NetworkListener, Watchdog {
 
   /** The address of every machine, as the managers see it. */
-  public static final String ADDRESS = "192.0.2.7";
+  public static final String ADDRESS = "192.168.100.7";
 
   private final Environment environment;
   private final EventLoop loop;

@@ -81,7 +81,7 @@ class NodeAdviceTest extends AdvisedSwarm {
   @Test
   void unencryptedTraffic() {
     Consumer<NodeDescription.Builder> onInternet =
-        node -> node.getEngineBuilder().putLabels(NetworkLabels.ADDRESS, "192.88.99.2");
+        node -> node.getEngineBuilder().putLabels(NetworkLabels.ADDRESS, "198.51.100.2");
     report(onInternet);
     awaitAdvice(NextStep.ENABLE_WIREGUARD, "w1");
     report(onInternet.andThen(node -> node.getEngineBuilder().removeLabels(NetworkLabels.CARRIES)

@@ -59,7 +59,7 @@ final class Machine implements AutoCloseable {
   }
 
   static String address(int number) {
-    return "192.0.2." + number;
+    return "192.168.100." + number;
   }
 
   /** Connects a machine to the common link and starts its networking. */

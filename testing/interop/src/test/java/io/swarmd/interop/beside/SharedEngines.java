@@ -15,7 +15,7 @@ final class SharedEngines extends SharedSwarmExtension {
 
   static final String LOCK = "three nodes with Engines";
   static final int MACHINES = 3;
-  static final String ALLOW_TEST_REGISTRY = "--insecure-registry=198.51.100.0/24";
+  static final String ALLOW_TEST_REGISTRY = "--insecure-registry=192.168.100.0/24";
 
   record Cluster(MachineSwarm machines, Engines engines) {}
 

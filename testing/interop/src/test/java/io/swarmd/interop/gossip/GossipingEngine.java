@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 /** An Engine with its own swarm and a container on a network. This machine is at the other end of its link. */
 final class GossipingEngine implements AutoCloseable {
 
-  static final String LOCAL_ADDRESS = "203.0.113.129";
-  static final String ENGINE_ADDRESS = "203.0.113.130";
+  static final String LOCAL_ADDRESS = "192.168.113.129";
+  static final String ENGINE_ADDRESS = "192.168.113.130";
   static final String CONTAINER = "guest";
   static final String CONTAINER_ADDRESS = "10.9.0.77";
   static final Duration TIMEOUT = Duration.ofMinutes(2);

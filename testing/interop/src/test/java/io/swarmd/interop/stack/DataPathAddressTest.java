@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(400)
 class DataPathAddressTest {
 
-  private static final String OWN = "203.0.113.9";
+  private static final String OWN = "192.168.113.9";
 
   private static String shown(Swarmd manager, String node) {
     return manager.docker("node", "inspect", "--format", "{{with .Description.Engine.Labels}}{{index . "
