@@ -34,7 +34,7 @@ jobs:
           # A distribution's JDK would need that distribution's glibc.
           distribution: temurin
           java-version: 25
-      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends libnftables1 maven rpm
+      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends libnftables1 maven rpm tini
       - run: bin/release build "$TAG"
       - uses: actions/upload-artifact@v6
         with:

@@ -39,7 +39,7 @@ class ReleaseScriptTest {
     run("""
         mkdir bin amd64 arm64
         cp "$1/bin/release" bin
-        for program in package gh dpkg-deb rpmbuild; do printf '#!/bin/sh\\necho %s "$@"\\n' $program > bin/$program; done
+        for program in package gh dpkg-deb rpmbuild tini; do printf '#!/bin/sh\\necho %s "$@"\\n' $program > bin/$program; done
         printf '#!/bin/sh\\necho "$VERSION"\\n' > bin/version
         chmod +x bin/*
         for dist in amd64 arm64; do (

@@ -114,6 +114,9 @@ class InstalledPagesTest {
     MANAGER.feed(Machine.packaged("swarmd-image_*"), "cat > swarmd-image_VERSION_amd64.tar.gz");
     MANAGER.run("export DOCKER_CONTEXT=default\n" + INSTALL.block("docker load"));
     awaitOutput(MANAGER, "docker exec m1 swarmctl service ls; docker exec m1 swarmctl node ls", "4/4", " w1 ");
+    String orphan = MANAGER.run("docker exec w1 sh -c 'sleep 1 > /dev/null 2>&1 & echo $!'");
+    MANAGER.awaitSuccess("docker exec w1 sh -c '[ ! -e /proc/" + orphan + " ]'");
+    assertThat(MANAGER.run("docker stop -t 60 w1 > /dev/null; docker wait w1")).as("it was not killed").isEqualTo("0");
     MANAGER.run("docker rm -f m1 w1");
     INSTALL.assertAllCommandsWereUsed();
   }
