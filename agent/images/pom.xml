@@ -8,7 +8,7 @@
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>images</artifactId>
-  <description>Reads saved images, keeps parts of images for a while, and gives them to an Engine as a registry does.</description>
+  <description>Reads saved images, keeps parts of images for a while, and writes archives for an Engine to load.</description>
 
   <dependencies>
     <dependency>
@@ -27,10 +27,6 @@
     <dependency>
       <groupId>com.github.luben</groupId>
       <artifactId>zstd-jni</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.eclipse.jetty</groupId>
-      <artifactId>jetty-http</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

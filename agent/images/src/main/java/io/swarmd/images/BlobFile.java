@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -24,6 +25,8 @@ import org.slf4j.LoggerFactory;
 final class BlobFile {
 
   private static final Logger log = LoggerFactory.getLogger(BlobFile.class);
+  private static final Duration STALL_TIMEOUT = Duration.ofMinutes(5);
+  private static final Duration CANCEL_CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private final Blob blob;
   private final Path path;
@@ -42,6 +45,8 @@ final class BlobFile {
   private boolean fetching;
   private boolean complete;
   private Optional<IOException> failure = Optional.empty();
+  /** Those of the last fetch. Images that share the blob have different ones. */
+  private Optional<BlobSources> fetchedFrom = Optional.empty();
   private Instant used;
 
   BlobFile(Blob blob, Path path, InstantSource clock) {
@@ -57,8 +62,34 @@ final class BlobFile {
     if (!fetching && !complete) {
       fetching = true;
       failure = Optional.empty();
+      fetchedFrom = Optional.of(sources);
       // With a fast source this thread decompresses and hashes without ever blocking (design notes, D5).
       Thread.ofPlatform().daemon().name("image-part").start(() -> run(sources));
+    }
+  }
+
+  /** Waits until the blob is verified. If the fetch for another image fails, these sources continue it. */
+  synchronized void awaitComplete(BlobSources sources) throws IOException {
+    long seen = received;
+    long seenNanos = System.nanoTime();
+    while (!complete) {
+      sources.requireNeeded();
+      if (failure.isPresent() && fetchedFrom.equals(Optional.of(sources))) {
+        throw new IOException(failure.get().getMessage(), failure.get());
+      }
+      if (received != seen) {
+        seen = received;
+        seenNanos = System.nanoTime();
+      } else if (System.nanoTime() - seenNanos > STALL_TIMEOUT.toNanos()) {
+        throw new IOException("the transfer has made no progress for " + STALL_TIMEOUT.toMinutes() + " minutes");
+      }
+      fetch(sources);
+      try {
+        wait(CANCEL_CHECK_INTERVAL.toMillis());
+      } catch (InterruptedException interrupted) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException();
+      }
     }
   }
 
@@ -78,8 +109,6 @@ final class BlobFile {
     } catch (RuntimeException failed) {
       why = Optional.of(new IOException(failed.getMessage(), failed));
     }
-    // Before readers notice, so that the reason is known when the Engine reports a failure.
-    why.ifPresent(sources::abort);
     synchronized (this) {
       if (isDamaged) {
         restart();

@@ -29,6 +29,6 @@ public interface BlobSources {
   /** Reports that a node failed or sent corrupt data. Another one is used from then on. */
   void failed(Source source, String reason);
 
-  /** Reports that a blob cannot be fetched, because no source is left or the local disk is full. */
-  void abort(IOException reason);
+  /** @throws IOException if nobody needs the image any more */
+  default void requireNeeded() throws IOException {}
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -19,6 +20,9 @@ public record Manifest(String mediaType, String text) {
   private static final String DOCKER = "application/vnd.docker.distribution.manifest.v2+json";
   private static final String CONFIG = "application/vnd.docker.container.image.v1+json";
   private static final String PLAIN_LAYER = "application/vnd.docker.image.rootfs.diff.tar";
+
+  /** @param variant empty if any will do */
+  public record Platform(String os, String architecture, String variant) {}
 
   /** Creates the manifest of an image with uncompressed layers. The result is the same on all nodes. */
   public static Manifest of(String configDigest, long configSize, List<String> layers, List<Long> sizes) {
@@ -85,7 +89,36 @@ public record Manifest(String mediaType, String text) {
     }
     json.path("layers").forEach(named::add);
     json.path("manifests").forEach(named::add);
-    return named.stream().map(blob -> new Blob(blob.path("mediaType").asText(), blob.path("digest").asText(),
-        blob.path("size").asLong(-1))).distinct().toList();
+    return named.stream().map(Manifest::blob).distinct().toList();
+  }
+
+  private static Blob blob(JsonNode descriptor) {
+    return new Blob(descriptor.path("mediaType").asText(), descriptor.path("digest").asText(),
+        descriptor.path("size").asLong(-1));
+  }
+
+  Blob config() {
+    return blob(json().path("config"));
+  }
+
+  /** From the base up. A layer may occur several times. */
+  List<Blob> layers() {
+    return json().path("layers").valueStream().map(Manifest::blob).toList();
+  }
+
+  /** Whether the classic image store saves an image with this id and these uncompressed layers with this manifest. */
+  public boolean isOfClassicStore(String id, List<String> diffIds) {
+    List<Long> sizes = layers().stream().map(Blob::size).toList();
+    return !isIndex() && sizes.size() == diffIds.size() && equals(of(id, config().size(), diffIds, sizes));
+  }
+
+  /** The entry of an index for a platform: the one with its variant, else the first, else one that names no platform. */
+  Optional<Blob> manifestFor(Platform wanted) {
+    List<JsonNode> entries = json().path("manifests").valueStream().toList();
+    List<JsonNode> fitting = entries.stream().filter(entry -> entry.at("/platform/os").asText().equals(wanted.os())
+        && entry.at("/platform/architecture").asText().equals(wanted.architecture())).toList();
+    return fitting.stream().filter(entry -> entry.at("/platform/variant").asText().equals(wanted.variant())).findFirst()
+        .or(() -> fitting.stream().findFirst())
+        .or(() -> entries.stream().filter(entry -> !entry.has("platform")).findFirst()).map(Manifest::blob);
   }
 }

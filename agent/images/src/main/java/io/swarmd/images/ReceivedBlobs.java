@@ -9,8 +9,10 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,12 +87,13 @@ public final class ReceivedBlobs {
     return file != null && file.isComplete();
   }
 
-  /** Deletes files that nobody has read for a while. */
+  /** Deletes files that nobody has read for a while, unless their image still waits for others. */
   public void sweep() {
     Instant since = clock.instant().minus(SavedImages.RETENTION);
+    Set<String> awaited = images.values().stream().flatMap(image -> image.awaitedBlobs().stream()).collect(Collectors.toSet());
     files.keySet().forEach(digest -> files.computeIfPresent(digest, (_, file) -> {
       try {
-        return file.deleteUnused(since) ? null : file;
+        return !awaited.contains(digest) && file.deleteUnused(since) ? null : file;
       } catch (IOException failure) {
         log.warn("a blob of an image cannot be deleted: {}", failure.getMessage());
         return file;

@@ -1,11 +1,12 @@
 package io.swarmd.images;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/** Writes what is recorded about an image, so that a full disk leaves the earlier content. */
+/** Writes what is recorded about an image to the disk. A full disk or a power failure leaves the earlier content. */
 final class RecordFile {
   private RecordFile() {}
 
@@ -13,9 +14,17 @@ final class RecordFile {
   static void replace(Path file, String text) throws IOException {
     Path temporary = Files.createTempFile(file.getParent().getParent(), ".record", "");
     try {
-      Files.move(Files.writeString(temporary, text), file, StandardCopyOption.ATOMIC_MOVE);
+      sync(Files.writeString(temporary, text));
+      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+      sync(file.getParent());
     } finally {
       Files.deleteIfExists(temporary);
+    }
+  }
+
+  static void sync(Path fileOrDirectory) throws IOException {
+    try (FileChannel channel = FileChannel.open(fileOrDirectory)) {
+      channel.force(true);
     }
   }
 }

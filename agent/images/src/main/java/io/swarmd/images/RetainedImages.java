@@ -2,10 +2,8 @@ package io.swarmd.images;
 
 import java.io.File;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -61,10 +59,9 @@ public final class RetainedImages {
 
   /** A hard link takes no space while the cache has the archive too. */
   void add(String id, Path cached) throws IOException {
-    try (FileChannel content = FileChannel.open(cached, StandardOpenOption.WRITE)) {
-      content.force(true);
-    }
+    RecordFile.sync(cached);
     Files.createLink(file(id), cached);
+    RecordFile.sync(directory);
   }
 
   void markUsed(String id) throws IOException {

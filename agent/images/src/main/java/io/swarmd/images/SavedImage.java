@@ -18,10 +18,11 @@ import java.util.zip.GZIPInputStream;
  */
 public final class SavedImage {
 
+  static final String BLOBS = "blobs/sha256/";
+
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int BUFFER = 1 << 16;
   private static final String LIST = "manifest.json";
-  private static final String BLOBS = "blobs/sha256/";
   private static final byte[] GZIP = {0x1f, (byte) 0x8b};
 
   private final TarFile tar;

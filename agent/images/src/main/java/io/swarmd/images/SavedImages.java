@@ -8,9 +8,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Comparator;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -41,7 +44,9 @@ public final class SavedImages {
   private final InstantSource clock;
   private final Map<String, Slot> slots = new ConcurrentHashMap<>();
   private final Map<String, Manifest> known = new ConcurrentHashMap<>();
-  private final RegistryNames registryNames;
+  private final NamesById registryNames;
+  /** Ids that an image has in other image stores, and digests of its other manifests. */
+  private final NamesById aliases;
   private final RetainedImages retained;
 
   /** The cache entry of one image. The first caller saves the image while others wait. */
@@ -71,7 +76,7 @@ public final class SavedImages {
   }
 
   /**
-   * @param directory for files; whatever an earlier process left there is deleted, but for manifests and retained images
+   * @param directory for files; whatever an earlier process left there is deleted, but for records and retained images
    * @throws IOException if the directory cannot be written
    */
   public SavedImages(Path directory, Engine engine, InstantSource clock) throws IOException {
@@ -80,7 +85,8 @@ public final class SavedImages {
     this.engine = engine;
     this.clock = clock;
     Files.createDirectories(manifests);
-    this.registryNames = new RegistryNames(directory.resolve("registry-names"));
+    this.registryNames = new NamesById(directory.resolve("registry-names"));
+    this.aliases = new NamesById(directory.resolve("aliases"));
     this.retained = new RetainedImages(directory.resolve("retained"), clock);
     try (Stream<Path> files = Files.list(directory)) {
       files.filter(Files::isRegularFile).forEach(SavedImages::delete);
@@ -90,9 +96,9 @@ public final class SavedImages {
         try {
           String[] parts = Files.readString(file).split("\n", 2);
           if (parts.length == 2) { // before 0.7, a full disk left empty files
-            known.put(Blob.ofHex(file.getFileName().toString()), new Manifest(parts[0], parts[1]));
+            known.put(Blob.ofHex(file.getFileName().toString()), Manifest.parse(parts[0], parts[1]));
           }
-        } catch (CharacterCodingException damaged) {
+        } catch (CharacterCodingException | IllegalArgumentException damaged) {
           delete(file); // it is derived from the image again when needed
         }
       }
@@ -156,30 +162,58 @@ public final class SavedImages {
     return Optional.ofNullable(known.get(id));
   }
 
-  /** Stores the manifest of an image that came from another node. */
+  /** Stores the manifest that the Engine saves an image with. An earlier one still identifies the image. */
   public void remember(String id, Manifest manifest) throws IOException {
     if (!manifest.equals(known.get(id))) {
+      aliases.add(id, known(id).map(Manifest::digest).stream());
       RecordFile.replace(manifests.resolve(Blob.hex(id)), manifest.mediaType() + "\n" + manifest.text());
       known.put(id, manifest);
     }
   }
 
-  /** The registry names of images that came from other nodes. */
-  public RegistryNames registryNames() {
+  /** Records other ids and digests of an image. Of a reference only the digest counts, if it has one. */
+  public void addAliases(String id, Collection<String> references) throws IOException {
+    Set<String> recorded = digests(id);
+    aliases.add(id, references.stream().map(reference -> reference.substring(reference.indexOf('@') + 1))
+        .filter(digest -> Blob.isDigest(digest) && !digest.equals(id) && !recorded.contains(digest)));
+  }
+
+  /** Moves an image's records and retained archive to the id that another image store has given it. */
+  public void changeId(String old, String id) throws IOException {
+    if (old.equals(id)) {
+      return;
+    }
+    Optional<Path> archive = retained.archive(old);
+    if (archive.isPresent() && retained.archive(id).isEmpty()) {
+      retained.add(id, archive.get());
+    }
+    registryNames.add(id, registryNames.of(old).stream());
+    addAliases(id, Stream.concat(Stream.of(old), digests(old).stream()).toList());
+    forget(old);
+  }
+
+  /** The registry names ({@code NAME@DIGEST}) of images from other nodes, which the Engine would treat as locally built. */
+  public NamesById registryNames() {
     return registryNames;
   }
 
-  /** The id of the image with this manifest, if it was ever here. */
-  public Optional<String> id(String manifestDigest) {
-    return known.entrySet().stream().filter(entry -> entry.getValue().digest().equals(manifestDigest))
-        .map(Map.Entry::getKey).min(Comparator.naturalOrder());
+  /** What identifies an image besides its id. The classic store's id is the config's digest, and containerd's the manifest's. */
+  public Set<String> digests(String id) {
+    Set<String> digests = new TreeSet<>(aliases.of(id));
+    known(id).map(Manifest::digest).ifPresent(digests::add);
+    known(id).map(Manifest::configDigest).filter(config -> Blob.isDigest(config) && !config.equals(id)).ifPresent(digests::add);
+    return digests;
   }
 
-  /** The id of the image with this config, if it was ever here. Other Engines take the config's digest as the id. */
-  public Optional<String> idByConfig(String configDigest) {
-    return known.entrySet().stream().filter(entry -> entry.getValue().text().contains(configDigest))
-        .filter(entry -> entry.getValue().configDigest().equals(configDigest)).map(Map.Entry::getKey)
-        .min(Comparator.naturalOrder());
+  /** The ids of the images with one of these {@link #digests}. The Engine may have lost them since. */
+  public List<String> ids(String digest) {
+    Stream<String> byManifest = known.entrySet().stream().filter(image -> identifies(digest, image.getValue()))
+        .map(Map.Entry::getKey);
+    return Stream.concat(byManifest, aliases.ids(digest)).distinct().sorted().toList();
+  }
+
+  private static boolean identifies(String digest, Manifest manifest) {
+    return manifest.digest().equals(digest) || manifest.text().contains(digest) && manifest.configDigest().equals(digest);
   }
 
   /** Forgets an image that the Engine no longer has. */
@@ -187,6 +221,7 @@ public final class SavedImages {
     retained.remove(id);
     known.remove(id);
     registryNames.forget(id);
+    aliases.forget(id);
     delete(manifests.resolve(Blob.hex(id)));
   }
 

@@ -84,9 +84,6 @@ class CompressedBlobsTest {
       public void failed(Source source, String reason) {
         failures.add(reason);
       }
-
-      @Override
-      public void abort(IOException reason) {}
     }, (_, _) -> Optional.empty());
   }
 

@@ -133,7 +133,7 @@ class SavedImagesTest {
     assertThat(files()).hasSize(1);
     open();
     assertThat(files()).as("after a crash").isEmpty();
-    assertThat(images.id(image.platform().digest())).contains(image.id());
+    assertThat(images.ids(image.platform().digest())).containsExactly(image.id());
   }
 
   @Test
@@ -157,5 +157,36 @@ class SavedImagesTest {
     assertThat(file.text(file.entry(name + "2").orElseThrow())).isEqualTo("two");
     assertThatThrownBy(() -> TarFile.write(new ByteArrayInputStream(tar, 0, tar.length - 1400), directory.resolve("u")))
         .hasMessage("the Engine stopped while it saved the image");
+  }
+
+  @Test
+  void recordsAndArchiveFollowAnImageToItsNewId() throws IOException {
+    String next = Blob.digest("in the other store");
+    String onOtherNode = Blob.digest("on another node");
+    archives.put(image.id(), image.older());
+    images.retain(image.id());
+    images.addAliases(image.id(), List.of("app:1@" + onOtherNode, "app:1"));
+
+    images.changeId(image.id(), next);
+    open();
+
+    assertThat(images.digests(next)).containsExactlyInAnyOrder(image.id(), image.platform().digest(), onOtherNode);
+    assertThat(images.digests(next)).allSatisfy(digest -> assertThat(images.ids(digest)).containsExactly(next));
+    assertThat(images.retained().ids()).containsExactly(next);
+    images.forget(next);
+    open();
+    assertThat(images.ids(image.id())).isEmpty();
+  }
+
+  /** Before 0.8, nodes recorded any manifest that they received. */
+  @Test
+  void replacedManifestStillIdentifiesTheImage() throws IOException {
+    images.remember(image.id(), image.index());
+    archives.put(image.id(), image.older());
+
+    images.get(image.id());
+
+    assertThat(images.manifest(image.id())).isEqualTo(image.platform());
+    assertThat(images.ids(image.index().digest())).containsExactly(image.id());
   }
 }

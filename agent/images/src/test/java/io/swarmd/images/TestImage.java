@@ -83,9 +83,10 @@ final class TestImage {
   /** A containerd store index as built by {@code docker buildx}: one platform, and an attestation that is not stored locally. */
   Manifest index() {
     return new Manifest("application/vnd.oci.image.index.v1+json",
-        "{\"mediaType\":\"application/vnd.oci.image.index.v1+json\",\"manifests\":[" + named(platform())
+        "{\"mediaType\":\"application/vnd.oci.image.index.v1+json\",\"manifests\":["
+            + named(platform()).replace("}", ",\"platform\":{\"os\":\"linux\",\"architecture\":\"amd64\"}}")
             + ",{\"mediaType\":\"application/vnd.oci.image.manifest.v1+json\",\"size\":7,\"digest\":\""
-            + Blob.digest("not here") + "\"}]}");
+            + Blob.digest("not here") + "\",\"platform\":{\"os\":\"unknown\"}}]}");
   }
 
   private static String named(Manifest manifest) {

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,11 +41,6 @@ public record NetworkNamespace(Path file) {
   /** Opens a TCP socket in the namespace, without connecting it. The caller closes it. */
   public SocketChannel socket() throws IOException {
     return open(SocketChannel::open);
-  }
-
-  /** Listens at a free port of 127.0.0.1 in the namespace. The caller closes the socket. */
-  public ServerSocketChannel listen() throws IOException {
-    return open(() -> ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getByName(LOCALHOST.getFirst()), 0)));
   }
 
   private interface Opener<S> {

@@ -64,6 +64,8 @@ class UnneededImagesTest {
     assertThat(isRemovable(named("other:1").setId("sha256:" + "a".repeat(64)))).isFalse();
     assertThat(isRemovable(named("other:1").setId("sha256:" + "b".repeat(64)))).isFalse();
     assertThat(isRemovable(named("other:1").setId("sha256:two"))).isFalse();
+    assertThat(isRemovable(named("other:1").setId("sha256:new").addDigests("sha256:" + "a".repeat(64))))
+        .as("by its id in the other image store").isFalse();
     assertThat(isRemovable(named("localhost/job:1"))).isFalse();
     assertThat(isRemovable(named("localhost/other:1").setId("sha256:" + "c".repeat(64)))).isTrue();
   }

@@ -125,7 +125,17 @@ final class ImagePull {
   }
 
   private Optional<LocalImage> findHere() {
+    if (image.isId()) {
+      return Optional.of(byId());
+    }
     return isNotNeeded() ? Optional.of(asNamed()) : exchange.flatMap(this::findAndName);
+  }
+
+  /** The image may have another id since the Engine changed its image store. */
+  private LocalImage byId() {
+    String name = exchange.flatMap(images -> images.localId(image.text())).filter(id -> !id.endsWith(image.text()))
+        .orElse(image.text());
+    return new LocalImage(name, Optional.empty());
   }
 
   private Optional<LocalImage> findAndName(ImageExchange images) {
@@ -137,7 +147,7 @@ final class ImagePull {
   }
 
   private boolean isNotNeeded() {
-    return image.isId() || (image.isPinned() || isUpload || RegistryLookup.OFFLINE_PREFERRED && resolvedId.isEmpty()) && isHere();
+    return (image.isPinned() || isUpload || RegistryLookup.OFFLINE_PREFERRED && resolvedId.isEmpty()) && isHere();
   }
 
   private boolean isHere() {

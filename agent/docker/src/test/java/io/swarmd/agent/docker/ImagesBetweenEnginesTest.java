@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.swarmd.agent.docker.image.ImageExchange;
+import io.swarmd.agent.docker.image.ImageSnapshots;
 import io.swarmd.agent.docker.image.ImageTransfer;
 import io.swarmd.agent.docker.request.ImageReference;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.FindImageRequest;
 import io.swarmd.api.v1.FindImageResponse;
 import io.swarmd.api.v1.ImageCall;
@@ -19,17 +21,24 @@ import io.swarmd.api.v1.ImagePermit;
 import io.swarmd.api.v1.ImageSource;
 import io.swarmd.api.v1.ReadImageRequest;
 import io.swarmd.api.v1.StoredImage;
+import io.swarmd.api.v1.VolumeRun.Step;
+import io.swarmd.api.v1.VolumeStepCall;
 import io.swarmd.images.Blob;
 import io.swarmd.images.Manifest;
+import io.swarmd.images.SavedImages;
+import io.swarmd.restic.Restic;
+import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.EngineImage;
 import io.swarmd.testtools.engine.Folder;
 import io.swarmd.testtools.engine.Machine;
 import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -54,8 +63,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Images go from one Engine to another without a registry. There are two Engines of the installed release. If
- * {@code OTHER_ENGINE} names a later one, it runs twice more: as it stores images by default, and with the containerd image
- * store.
+ * {@code OTHER_ENGINE} names a later one, it runs twice more: with the classic image store, and with containerd's.
  */
 @Timeout(300)
 @Tag("longer")
@@ -79,8 +87,10 @@ class ImagesBetweenEnginesTest {
     start("a", List.of("dockerd"));
     start("b", List.of("dockerd"));
     if (System.getenv("OTHER_ENGINE") != null) {
-      start("later", Engine.program("--storage-driver", "overlay2"));
-      start("containerd", Engine.program("--feature", "containerd-snapshotter=true"));
+      // With any such list, Engines from 29.10 on demand TLS from registries at 127.0.0.1.
+      String insecure = "--insecure-registry=registry.invalid";
+      start("later", Engine.program("--storage-driver", "overlay2", insecure));
+      start("containerd", Engine.program("--feature", "containerd-snapshotter=true", insecure));
     }
   }
 
@@ -141,9 +151,17 @@ class ImagesBetweenEnginesTest {
   }
 
   private Task.Builder run(String node, String image) {
+    return run(node, image, "");
+  }
+
+  /** @param resolvedId what managers have resolved the tag to; empty if they have not */
+  private Task.Builder run(String node, String image, String resolvedId) {
     Task.Builder task = TestTasks.task("image" + ++tasks, container -> container.setImage(image)
         .setStopGracePeriod(com.google.protobuf.Duration.getDefaultInstance()));
-    nodes.images.put(task.getId(), image);
+    if (!resolvedId.isEmpty()) {
+      task.getSpecBuilder().getContainerBuilder().getResolvedImageBuilder().setReference(image).setId(resolvedId);
+    }
+    nodes.images.put(task.getId(), resolvedId.isEmpty() ? image : resolvedId);
     nodes.nodes.get(node).assign(task.setNodeId(ImageNodes.nodeId(node)));
     return task;
   }
@@ -176,6 +194,170 @@ class ImagesBetweenEnginesTest {
     await().atMost(TIMEOUT)
         .until(() -> ENGINES.get(to).docker("logs", "web.1." + next.getId()).text().contains("hello" + images));
     assertThat(nodes.sent.get() - first).as("changed layers only").isBetween((long) BIG / 10, (long) BIG / 2);
+    assertThat(nodes.describe(to, "myapp:1", false).getManifest()).as("it can pass the image on").isNotEmpty();
+  }
+
+  @Test
+  @Tag("images-between-nodes-21")
+  void imageArrivesAtAnEngineThatCannotPullFromItsOwnMachine() {
+    EngineImage.importInto(ENGINES.get("a"));
+    build("a", EngineImage.NAME, "myapp:1", 10);
+    Machine machine = ENGINES.get("b").machine();
+    machine.run("ip", "link", "set", "lo", "down").orFail();
+    try {
+      nodes.nodes.get("b").await(run("b", "myapp:1"), TaskState.RUNNING);
+    } finally {
+      machine.run("ip", "link", "set", "lo", "up").orFail();
+    }
+  }
+
+  /** The Engine responds before it has read the archive. */
+  @Test
+  @Tag("images-between-nodes-27")
+  void fullDiskOfTheEngineRejectsTheTask() {
+    EngineImage.importInto(ENGINES.get("a"));
+    build("a", EngineImage.NAME, "myapp:1", 10);
+    Machine machine = ENGINES.get("b").machine();
+    String temporary = directory.path().resolve("b/root/tmp").toString();
+    machine.run("mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", temporary).orFail();
+    try {
+      assertThat(nodes.nodes.get("b").await(run("b", "myapp:1"), TaskState.REJECTED).getErr())
+          .contains("no space left on device");
+    } finally {
+      machine.run("umount", temporary).orFail();
+    }
+  }
+
+  /** Archives of the classic store have two layouts. */
+  static Stream<Arguments> storeChanges() {
+    return System.getenv("OTHER_ENGINE") == null ? Stream.of(Arguments.of("a", "b"))
+        : Stream.of(Arguments.of("a", "containerd"), Arguments.of("later", "containerd"), Arguments.of("containerd", "later"));
+  }
+
+  private ImageDescription buildApp(String engine) {
+    EngineImage.importInto(ENGINES.get(engine));
+    return nodes.describe(engine, build(engine, EngineImage.NAME, "myapp:1", 10), false);
+  }
+
+  private static long loads(String engine) throws IOException {
+    return Files.readAllLines(ENGINES.get(engine).log(), StandardCharsets.ISO_8859_1).stream()
+        .filter(line -> line.contains("level=debug") && line.contains("/images/load")).count();
+  }
+
+  /** Saves a copy in a node's files, as the node does ten seconds after the start of a task. */
+  private static Path retain(String engine, String id, Path files) throws IOException {
+    try (var client = new io.swarmd.agent.docker.engine.Engine(ENGINES.get(engine).address())) {
+      SavedImages saved = new SavedImages(
+          files.resolve("saved"), any -> client.open("/images/" + id + "/get").getBody(), InstantSource.system());
+      saved.retain(id);
+      return saved.retained().archive(id).orElseThrow();
+    }
+  }
+
+  private void restart(String node, Path files) {
+    nodes.nodes.get(node).close();
+    nodes.add(node, ENGINES.get(node), files);
+  }
+
+  /** Runs a task whose tag was resolved on another node, and returns the id that its image has here. */
+  private String runResolved(String node, ImageDescription original) {
+    Task.Builder task = run(node, "myapp:1", original.getId());
+    nodes.nodes.get(node).await(task, TaskState.RUNNING);
+    return inspect(node, task, "{{.Image}}");
+  }
+
+  /** Asserts that a node describes and lists an image by the id and the digest that it has on another. */
+  private void assertKnows(String node, ImageDescription original, String id) {
+    for (String reference : List.of(original.getId(), "myapp:1@" + original.getDigest())) {
+      assertThat(nodes.describe(node, reference, false).getId()).as(reference).isEqualTo(id);
+    }
+    StoredImage listed = nodes.list(node).getImagesList().stream().filter(image -> image.getId().equals(id)).findFirst()
+        .orElseThrow();
+    assertThat(Stream.concat(Stream.of(id), listed.getDigestsList().stream())).as("what keeps it from being pruned")
+        .contains(original.getId(), original.getDigest());
+  }
+
+  @ParameterizedTest
+  @MethodSource("storeChanges")
+  void savedCopyIsLoadedOnceIntoANewEngine(String from, String to) throws IOException {
+    ImageDescription built = buildApp(from);
+    Path files = files("kept" + images);
+    retain(from, built.getId(), files);
+    nodes.sources = List.of();
+    long before = loads(to);
+
+    restart(to, files);
+    String id = runResolved(to, built);
+    nodes.nodes.get(to).await(run(to, built.getId()), TaskState.RUNNING);
+    restart(to, files);
+
+    assertKnows(to, built, id);
+    assertThat(loads(to) - before).isEqualTo(1);
+    restart(from, files);
+    ENGINES.get(from).docker("image", "prune", "-af").orFail();
+    assertKnows(from, built, built.getId());
+  }
+
+  @Test
+  void damagedCopyIsNotLoadedAgainAndAgain() throws IOException {
+    ImageDescription built = buildApp("a");
+    Files.writeString(retain("a", built.getId(), files("damaged")), "no archive");
+    restart("b", files("damaged"));
+    long before = loads("b");
+
+    for (int query = 0; query < 3; query++) {
+      assertThat(nodes.describe("b", built.getId(), true).getId()).isEmpty();
+    }
+
+    assertThat(loads("b") - before).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @MethodSource("storeChanges")
+  @Needs("restic")
+  void backupIsRestoredIntoANewEngine(String from, String to) throws IOException {
+    ImageDescription built = buildApp(from);
+    Restic restic = new Restic(BackupTarget.newBuilder().setName("offsite").setPassword("hush")
+        .setRepository(directory.path().resolve("backups" + images).toString()).build(), Restic.Directories.NONE);
+    restic.run("init");
+    VolumeStepCall.Builder call = VolumeStepCall.newBuilder().setVolume("image" + images);
+    call.getImageBuilder().setName("myapp:1").setReference("myapp:1@" + built.getDigest());
+    call.getRunBuilder().setStep(Step.SAVE);
+    runStep(from, call.build(), restic);
+    long before = loads(to);
+
+    call.getRunBuilder().setStep(Step.FETCH);
+    runStep(to, call.build(), restic);
+    runStep(to, call.build(), restic);
+
+    nodes.sources = List.of();
+    assertKnows(to, built, runResolved(to, built));
+    assertThat(loads(to) - before).isEqualTo(1);
+  }
+
+  private void runStep(String node, VolumeStepCall call, Restic restic) throws IOException {
+    try (var client = new io.swarmd.agent.docker.engine.Engine(ENGINES.get(node).address());
+        ImageExchange exchange = new ImageExchange(client, files(node))) {
+      new ImageSnapshots(exchange).run(call, restic);
+    }
+    restart(node, files(node));
+  }
+
+  /** The last node never talks to the first. */
+  @ParameterizedTest
+  @MethodSource("storeChanges")
+  void imageKeepsItsIdWhenItIsPassedOn(String from, String via) {
+    ImageDescription built = buildApp(from);
+    String id = runResolved(via, built);
+    restart(via, files(via));
+    assertKnows(via, built, id);
+
+    String last = via.equals("b") ? "a" : "b";
+    ENGINES.get(last).docker("image", "prune", "-af").orFail();
+    nodes.sources = List.of(via);
+    String lastId = runResolved(last, built);
+
+    assertThat(nodes.describe(last, built.getId(), true).getId()).isEqualTo(lastId);
   }
 
   @Test

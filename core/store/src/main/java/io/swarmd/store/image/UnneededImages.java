@@ -75,10 +75,15 @@ public record UnneededImages(Set<ImageName> names, Set<String> digests, Set<Stri
    */
   public boolean has(StoredImage image) {
     boolean isUnknown = image.getNamesCount() == 0 && image.getDigestsCount() == 0;
-    return !image.getInUse() && !isUnknown && image.getDigestsList().stream().noneMatch(digests::contains)
-        && !digests.contains(image.getId()) && ids.stream().noneMatch(image.getId()::startsWith)
+    return !image.getInUse() && !isUnknown && !isNeeded(image.getId())
+        && image.getDigestsList().stream().noneMatch(this::isNeeded)
         && image.getNamesList().stream().flatMap(UnneededImages::spellings).map(ImageName::of)
             .noneMatch(name -> names.contains(name.withoutDigest()) || name.hasDigest() && digests.contains(name.digest()));
+  }
+
+  /** What is an image's id in one image store is among its digests in the other. */
+  private boolean isNeeded(String idOrDigest) {
+    return digests.contains(idOrDigest) || ids.stream().anyMatch(idOrDigest::startsWith);
   }
 
   private static Stream<String> spellings(String name) {

@@ -171,11 +171,6 @@ public final class Engine implements AutoCloseable {
         DockerHttpClient.Request.builder().bodyBytes(new byte[EMPTY_TAR_BYTES]));
   }
 
-  /** As {@code docker load}. */
-  public void loadImage(InputStream archive) {
-    upload("/images/load?quiet=1", DockerHttpClient.Request.builder().body(archive));
-  }
-
   /** Posts a tar archive, and waits until the Engine has processed it. */
   public void postArchive(String path, byte[] archive) {
     upload(path, DockerHttpClient.Request.builder().bodyBytes(archive));
@@ -263,7 +258,7 @@ public final class Engine implements AutoCloseable {
     return failure instanceof RuntimeException unchecked ? unchecked : new IllegalStateException(failure);
   }
 
-  private TemporaryFailure gone(Throwable why) {
+  TemporaryFailure gone(Throwable why) {
     Throwable root = FailureCause.chain(why).toList().getLast();
     String reason = root.getMessage() == null ? root.getClass().getSimpleName() : root.getMessage();
     return new TemporaryFailure("the Engine at " + address + " does not respond: " + reason, why);

@@ -4,24 +4,35 @@ import io.swarmd.images.Blob;
 import io.swarmd.images.ReceivedImage;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Finds an image's layers in other local images. An Engine requests a layer that it already has if it pulled that layer from a
- * registry, because compressed layers have different digests.
- */
+/** Finds an image's layers in the images that the Engine had before its transfer. Thread-safe. */
 final class EngineBlobs implements ReceivedImage.LocalBlobs {
 
   /** Below this size, a transfer is cheaper than having the Engine save an image. */
   private static final long MIN_REUSE_BYTES = 1 << 20;
 
   private final EngineImages images;
-  private Optional<Map<String, String>> imagesByLayer = Optional.empty();
+  private final Map<String, List<String>> layersById;
 
   EngineBlobs(EngineImages images) {
     this.images = images;
+    this.layersById = images.layersById();
+  }
+
+  /** How many of these layers, from the base up, the Engine has unpacked in the same order. */
+  int sharedLayers(List<String> diffIds) {
+    return layersById.values().stream().mapToInt(own -> commonLength(own, diffIds)).max().orElse(0);
+  }
+
+  private static int commonLength(List<String> first, List<String> second) {
+    int length = 0;
+    while (length < Math.min(first.size(), second.size()) && first.get(length).equals(second.get(length))) {
+      length++;
+    }
+    return length;
   }
 
   @Override
@@ -29,18 +40,8 @@ final class EngineBlobs implements ReceivedImage.LocalBlobs {
     if (blob.size() < MIN_REUSE_BYTES) {
       return Optional.empty();
     }
-    String id = layers().get(blob.digest());
-    return id == null ? Optional.empty() : images.saved().get(id).open(blob.digest(), offset);
-  }
-
-  /** Image ids by layer digest, cached on the first call. */
-  private synchronized Map<String, String> layers() {
-    if (imagesByLayer.isEmpty()) {
-      Map<String, String> found = new HashMap<>();
-      images.all().map(EngineImages::id).forEach(id -> images.inspect(id).ifPresent(
-          image -> image.path("RootFS").path("Layers").forEach(layer -> found.put(layer.asText(), id))));
-      imagesByLayer = Optional.of(found);
-    }
-    return imagesByLayer.get();
+    Optional<String> holder = layersById.keySet().stream().filter(id -> layersById.get(id).contains(blob.digest())).sorted()
+        .filter(id -> images.inspect(id).filter(images::isComplete).isPresent()).findFirst();
+    return holder.isEmpty() ? Optional.empty() : images.saved().get(holder.get()).open(blob.digest(), offset);
   }
 }

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineInfo;
 import io.swarmd.agent.docker.engine.EngineRefusal;
+import io.swarmd.agent.docker.engine.ImageLoad;
+import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.images.Blob;
 import io.swarmd.images.Manifest;
 import io.swarmd.images.SavedImages;
@@ -11,18 +13,21 @@ import io.swarmd.model.engine.EngineApi;
 import io.swarmd.model.image.ImageName;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -32,21 +37,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds local images by id, tag or digest. Some Engines forget the digest of an image that did not come from a registry, so
- * manifests that were once made or received are remembered here.
+ * Finds local images by id, tag or digest. Some Engines forget the digest of an image that did not come from a registry, and each
+ * image store has its own id for it. So the ids and digests that an image had elsewhere are remembered here.
  */
 final class EngineImages {
+
+  static final String NO_SPACE = "no space left on device";
 
   private static final Logger log = LoggerFactory.getLogger(EngineImages.class);
 
   /** Engines treat a name such as {@code db} as an id prefix, and anyone can craft an image with such an id. */
   private static final Pattern ID_PREFIX = Pattern.compile("[0-9a-f]{1,11}");
-  private static final String NO_SPACE = "no space left on device";
   private static final EngineApi IDENTITY_API = new EngineApi(53);
   private static final long PODMAN_MIN_FREE_BYTES = 1 << 20;
+  /** Tasks and managers ask for a missing image every second. */
+  private static final Duration RESTORE_RETRY_DELAY = Duration.ofMinutes(1);
 
   private final Engine engine;
   private final SavedImages saved;
+  private final Map<String, List<String>> layersById = new ConcurrentHashMap<>();
+  private final Map<String, Long> restoreFailedNanos = new HashMap<>();
 
   EngineImages(Engine engine, SavedImages saved) {
     this.engine = engine;
@@ -61,69 +71,104 @@ final class EngineImages {
   /** Finds an image by id, tag or digest. A digest overrides the rest of the reference. */
   Optional<JsonNode> find(String reference) {
     String digest = reference.substring(reference.indexOf('@') + 1);
-    Optional<JsonNode> known = Blob.isDigest(digest) ? saved.id(digest).flatMap(this::inspect) : Optional.empty();
-    if (known.isPresent()) {
-      return known;
+    List<String> recorded = Blob.isDigest(digest) ? saved.ids(digest) : List.of();
+    Optional<JsonNode> found = first(recorded.stream())
+        .or(() -> inspect(ID_PREFIX.matcher(reference).matches() ? reference + ":latest" : reference));
+    if (found.isPresent() || !Blob.isDigest(digest)) {
+      return found;
     }
-    Optional<JsonNode> named = inspect(ID_PREFIX.matcher(reference).matches() ? reference + ":latest" : reference);
-    if (named.isPresent() || !Blob.isDigest(digest)) {
-      return named;
-    }
-    return inspect(digest).or(() -> restored(digest))
-        .or(() -> saved.id(digest).or(() -> saved.idByConfig(digest)).flatMap(this::remembered))
+    return inspect(digest).or(() -> findRemoved(digest, recorded))
         .or(() -> all().filter(image -> digests(image).contains(digest)).findFirst()
             .flatMap(image -> inspect(id(image))));
   }
 
-  private Optional<JsonNode> remembered(String id) {
-    Optional<JsonNode> image = inspect(id).or(() -> restored(id));
-    if (image.isEmpty() && saved.retained().archive(id).isEmpty()) {
-      saved.forget(id);
-    }
-    return image;
+  private Optional<JsonNode> first(Stream<String> ids) {
+    return ids.distinct().map(this::inspect).flatMap(Optional::stream).findFirst();
   }
 
-  /** Loads a retained image that was pruned from the Engine. Its archive has no tags, so none moves. */
-  private Optional<JsonNode> restored(String id) {
-    return saved.retained().archive(id).flatMap(archive -> load(id, archive));
+  /** @param recorded the ids of images with the digest, which the Engine lacks */
+  private Optional<JsonNode> findRemoved(String digest, List<String> recorded) {
+    Optional<String> retained = Stream.concat(Stream.of(digest), recorded.stream())
+        .filter(id -> saved.retained().archive(id).isPresent()).findFirst();
+    if (retained.isEmpty()) {
+      recorded.forEach(saved::forget);
+    }
+    return retained.flatMap(this::restore);
   }
 
-  private synchronized Optional<JsonNode> load(String id, Path archive) {
-    if (inspect(id).isEmpty()) {
-      try (InputStream content = Files.newInputStream(archive)) {
-        engine.loadImage(content);
-        log.info("restored image {}, which was removed from the Engine", id);
-      } catch (IOException | EngineRefusal | IllegalStateException failure) {
-        log.warn("cannot restore image {}: {}", id, failure.getMessage());
-      }
+  /** Loads a retained image, which may get another id. Its archive has no tags, so none moves. */
+  private synchronized Optional<JsonNode> restore(String id) {
+    Optional<JsonNode> restoredMeanwhile = first(idsOf(id));
+    Optional<Path> archive = saved.retained().archive(id);
+    restoreFailedNanos.values().removeIf(failed -> System.nanoTime() - failed > RESTORE_RETRY_DELAY.toNanos());
+    if (restoredMeanwhile.isPresent() || archive.isEmpty() || restoreFailedNanos.containsKey(id)) {
+      return restoredMeanwhile;
     }
-    return inspect(id);
+    try {
+      JsonNode image = load(output -> Files.copy(archive.get(), output));
+      saved.changeId(id, id(image));
+      log.info("restored image {}, which was removed from the Engine, as {}", id, id(image));
+      return Optional.of(image);
+    } catch (IOException | EngineRefusal | IllegalStateException failure) {
+      restoreFailedNanos.put(id, System.nanoTime());
+      log.warn("cannot restore image {}: {}", id, failure.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** Loads an image and inspects it; see {@link ImageLoad#run}. */
+  JsonNode load(ImageLoad.Archive archive) throws IOException {
+    String name = ImageLoad.run(engine, archive);
+    return inspect(name).orElseThrow(() -> new IllegalStateException("the Engine does not keep image " + name));
+  }
+
+  private Stream<String> idsOf(String digest) {
+    return Blob.isDigest(digest) ? Stream.concat(saved.ids(digest).stream(), Stream.of(digest)) : Stream.empty();
   }
 
   /** The image with this manifest, under any name. Engines use the manifest or config digest as its id. */
-  Optional<String> idOf(Manifest manifest) {
-    Optional<JsonNode> found =
-        Stream.of(saved.id(manifest.digest()), Optional.of(manifest.configDigest()), Optional.of(manifest.digest()))
-            .flatMap(Optional::stream).filter(Blob::isDigest).flatMap(id -> inspect(id).stream()).findFirst();
-    found.ifPresent(image -> adopt(manifest, image));
-    return found.map(EngineImages::id);
+  Optional<JsonNode> withManifest(Manifest manifest) {
+    return first(Stream.concat(idsOf(manifest.digest()), idsOf(manifest.configDigest())));
   }
 
-  /** An image that a user has loaded on several nodes must have the same digest on each, or it counts as missing. */
-  private void adopt(Manifest manifest, JsonNode image) {
-    if (manifest.isIndex() || saved.known(id(image)).isPresent()) {
-      return;
-    }
-    Set<String> own =
-        image.at("/RootFS/Layers").valueStream().map(JsonNode::asText).collect(Collectors.toCollection(HashSet::new));
-    own.add(id(image));
+  /** Finds the image that another node describes. One that a user has loaded on both must have the same digest on each. */
+  Optional<JsonNode> recognize(ImageDescription offered) {
+    Optional<JsonNode> found = withManifest(manifest(offered)).or(() -> first(idsOf(offered.getId())));
     try {
-      if (own.equals(manifest.blobs().stream().map(Blob::digest).collect(Collectors.toSet()))) {
-        saved.remember(id(image), manifest);
+      if (found.isPresent()) {
+        remember(found.get(), offered);
       }
     } catch (IOException unwritten) {
-      log.debug("cannot record the digest of image {}", id(image), unwritten);
+      log.debug("cannot record the digest of image {}", id(found.get()), unwritten);
     }
+    return found;
+  }
+
+  /** Records what identifies an image on another node. Its manifest is kept only if this Engine would save the same blobs. */
+  void remember(JsonNode image, ImageDescription offered) throws IOException {
+    String id = id(image);
+    Manifest manifest = manifest(offered);
+    if (manifest.digest().equals(id) || manifest.isOfClassicStore(id, layers(image))) {
+      saved.remember(id, manifest);
+    }
+    saved.addAliases(id, List.of(manifest.digest(), offered.getId(), offered.getReference()));
+  }
+
+  static Manifest manifest(ImageDescription image) {
+    return new Manifest(image.getMediaType(), image.getManifest().toStringUtf8());
+  }
+
+  private static List<String> layers(JsonNode image) {
+    return image.at("/RootFS/Layers").valueStream().map(JsonNode::asText).toList();
+  }
+
+  /** The digests of each image's uncompressed layers, from the base up. They never change, so each image is inspected once. */
+  Map<String, List<String>> layersById() {
+    Set<String> ids = all().map(EngineImages::id).collect(Collectors.toSet());
+    layersById.keySet().retainAll(ids);
+    ids.stream().filter(id -> !layersById.containsKey(id))
+        .forEach(id -> inspect(id).ifPresent(image -> layersById.put(id, layers(image))));
+    return Map.copyOf(layersById);
   }
 
   /** All images, in the short form of the Engine's list. */
@@ -139,7 +184,7 @@ final class EngineImages {
   Set<String> registryNames(JsonNode image) {
     Set<String> names = new TreeSet<>(saved.registryNames().of(id(image)));
     image.path("RepoDigests").forEach(name -> names.add(name.asText()));
-    names.removeIf(name -> name.startsWith("<none>") || TemporaryName.isTemporary(name));
+    names.removeIf(name -> name.startsWith("<none>") || isTemporary(name));
     return names;
   }
 
@@ -170,9 +215,9 @@ final class EngineImages {
    */
   Predicate<JsonNode> inRegistry() {
     return EngineInfo.isPodman(engine) ? _ -> false : image -> image.path("RepoDigests").valueStream().map(JsonNode::asText)
-        .anyMatch(name -> !name.startsWith("<none>") && !TemporaryName.isTemporary(name))
+        .anyMatch(name -> !name.startsWith("<none>") && !isTemporary(name))
         && (!image.has("Descriptor") || inspect(id(image)).stream().flatMap(whole -> whole.at("/Identity/Pull").valueStream())
-            .anyMatch(pull -> !TemporaryName.isTemporary(pull.path("Repository").asText())));
+            .anyMatch(pull -> !isTemporary(pull.path("Repository").asText())));
   }
 
   /** True for the containerd image store before API 1.53. Later Engines omit the identity of a loaded image. */
@@ -199,7 +244,7 @@ final class EngineImages {
   static List<String> names(JsonNode image) {
     List<String> names = new ArrayList<>();
     image.path("RepoTags").forEach(name -> names.add(name.asText()));
-    names.removeIf(name -> name.startsWith("<none>") || TemporaryName.isTemporary(name));
+    names.removeIf(name -> name.startsWith("<none>") || isTemporary(name));
     return names;
   }
 
@@ -301,27 +346,8 @@ final class EngineImages {
     return saved;
   }
 
-  /** Records an image's cluster manifest and registry names. */
-  void remember(String id, Manifest manifest, List<String> registryNames) throws IOException {
-    saved.remember(id, manifest);
-    saved.registryNames().remember(id, registryNames);
-  }
-
-  /** An image's temporary name while the Engine pulls it from the loopback registry. */
-  record TemporaryName(String registry, String digest) {
-
-    private static final String REPOSITORY = "/from-another-node";
-
-    static boolean isTemporary(String name) {
-      return name.startsWith("127.0.0.1:") && name.contains(REPOSITORY);
-    }
-
-    String repository() {
-      return registry + REPOSITORY;
-    }
-
-    String text() {
-      return repository() + "@" + digest;
-    }
+  /** Before release 0.8, Engines pulled images of other nodes under such names. The containerd image store remembers that. */
+  static boolean isTemporary(String name) {
+    return name.startsWith("127.0.0.1:") && name.contains("/from-another-node");
   }
 }

@@ -2,15 +2,12 @@ package io.swarmd.agent.docker.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.swarmd.agent.docker.engine.Engine;
-import io.swarmd.agent.docker.plugin.EngineNames;
 import io.swarmd.agent.docker.request.ImageReference;
 import io.swarmd.agent.image.ClusterImages;
 import io.swarmd.agent.image.OfferedImages;
 import io.swarmd.api.v1.FindImageRequest;
 import io.swarmd.api.v1.FindImageResponse;
 import io.swarmd.api.v1.ImageDescription;
-import io.swarmd.images.LoopbackRegistry;
-import io.swarmd.images.Manifest;
 import io.swarmd.images.ReceivedBlobs;
 import io.swarmd.images.SavedImages;
 import java.io.IOException;
@@ -21,7 +18,6 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +44,6 @@ public final class ImageExchange implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("image-sweep").factory());
   private final RunningTransfers transfers = new RunningTransfers();
   private volatile ClusterImages cluster = ClusterImages.NONE;
-  private Optional<LoopbackRegistry> registry = Optional.empty();
 
   /**
    * @param directory for blobs of images, which need as much room as the images themselves
@@ -102,12 +97,10 @@ public final class ImageExchange implements AutoCloseable {
     }
   }
 
-  /** Removes temporary names left by pulls that a process exit interrupted. */
+  /** Removes the temporary names of transfers that were interrupted before release 0.8. */
   public void removeLeftovers() {
-    String own = registry().address();
-    images.all().flatMap(image -> StreamSupport.stream(image.path("RepoDigests").spliterator(), false))
-        .map(JsonNode::asText).filter(name -> EngineImages.TemporaryName.isTemporary(name) && !name.startsWith(own)).toList()
-        .forEach(images::removeName);
+    images.all().flatMap(image -> image.path("RepoDigests").valueStream()).map(JsonNode::asText)
+        .filter(EngineImages::isTemporary).toList().forEach(images::removeName);
   }
 
   public void setCluster(ClusterImages given) {
@@ -126,12 +119,10 @@ public final class ImageExchange implements AutoCloseable {
 
   /** The id of an image that another node or a manager described, if the Engine has it. */
   public Optional<String> localId(ImageDescription image) {
-    Optional<String> byManifest = image.getManifest().isEmpty() ? Optional.empty()
-        : images.idOf(new Manifest(image.getMediaType(), image.getManifest().toStringUtf8()));
-    if (byManifest.isPresent() || image.getId().isEmpty()) {
-      return byManifest;
+    if (image.getManifest().isEmpty()) {
+      return image.getId().isEmpty() ? Optional.empty() : localId(image.getId());
     }
-    return images.inspect(image.getId()).map(EngineImages::id);
+    return images.recognize(image).map(EngineImages::id);
   }
 
   /**
@@ -141,7 +132,7 @@ public final class ImageExchange implements AutoCloseable {
    */
   public String name(String id, ImageReference wanted, Optional<ImageDescription> offered) {
     // The Engine has an image before its transfer has named it, and only the transfer may move a tag to it.
-    transfers.awaitEnd(manifest -> images.idOf(manifest).filter(id::equals).isPresent());
+    transfers.awaitEnd(manifest -> images.withManifest(manifest).map(EngineImages::id).filter(id::equals).isPresent());
     return names.assign(id, wanted, offered, false);
   }
 
@@ -174,21 +165,8 @@ public final class ImageExchange implements AutoCloseable {
     return transfers;
   }
 
-  /** Opened lazily in the Engine's network namespace, which may differ from this process's. */
-  synchronized LoopbackRegistry registry() {
-    if (registry.isEmpty()) {
-      try {
-        registry = Optional.of(new LoopbackRegistry(EngineNames.network(engine.address()).listen()));
-      } catch (IOException failure) {
-        throw new IllegalStateException("images cannot be given to the Engine: " + failure.getMessage(), failure);
-      }
-    }
-    return registry.get();
-  }
-
   @Override
   public synchronized void close() {
     sweeper.shutdownNow();
-    registry.ifPresent(LoopbackRegistry::close);
   }
 }

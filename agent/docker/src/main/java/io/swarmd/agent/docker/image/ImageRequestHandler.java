@@ -158,8 +158,10 @@ final class ImageRequestHandler implements OfferedImages {
 
   /** The id of an image with this manifest. */
   private String require(String digest) {
-    return images.find(digest).map(EngineImages::id).orElseThrow(
-        () -> new IllegalStateException("image " + digest + " is no longer on this node"));
+    // Under another manifest its layers are other blobs, so the leader has to ask for a new description.
+    return images.find(digest).map(EngineImages::id)
+        .filter(id -> images.saved().known(id).map(Manifest::digest).orElse(digest).equals(digest))
+        .orElseThrow(() -> new IllegalStateException("image " + digest + " is no longer on this node"));
   }
 
   private NodeImages list() {
@@ -174,7 +176,7 @@ final class ImageRequestHandler implements OfferedImages {
 
   private StoredImage.Builder stored(JsonNode image) {
     Set<String> digests = images.digests(image);
-    images.saved().known(EngineImages.id(image)).map(Manifest::digest).ifPresent(digests::add);
+    digests.addAll(images.saved().digests(EngineImages.id(image)));
     return StoredImage.newBuilder().setId(EngineImages.id(image)).addAllNames(EngineImages.names(image))
         .setSize(image.path("Size").asLong()).setCreatedSeconds(Math.max(0, image.path("Created").asLong()))
         .addAllDigests(digests.stream().sorted().toList());

@@ -67,9 +67,7 @@ final class ImageRetention {
 
   /** Without names, because a copy is found only by its id or digest. */
   private StoredImage describe(String id) {
-    StoredImage.Builder image = StoredImage.newBuilder().setId(id).addDigests(id);
-    images.saved().known(id).ifPresent(manifest -> image.addDigests(manifest.digest()));
-    return image.build();
+    return StoredImage.newBuilder().setId(id).addDigests(id).addAllDigests(images.saved().digests(id)).build();
   }
 
   private void retain(String id) {

@@ -2,6 +2,7 @@ package io.swarmd.agent.docker.image;
 
 import com.github.dockerjava.transport.DockerHttpClient;
 import io.swarmd.agent.docker.request.ImageReference;
+import io.swarmd.agent.exec.TemporaryFailure;
 import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.api.v1.ImageStep;
@@ -9,17 +10,9 @@ import io.swarmd.api.v1.VolumeStepAnswer;
 import io.swarmd.api.v1.VolumeStepCall;
 import io.swarmd.images.Blob;
 import io.swarmd.restic.Restic;
-import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.nio.channels.Channels;
-import java.nio.channels.Pipe;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,7 +23,6 @@ public record ImageSnapshots(ImageExchange exchange) {
   private static final String TAG = "--tag=swarmd-image";
   private static final String ID = "id=";
   private static final String NAME = "name=";
-  private static final int PIPE_BYTES = 1 << 20;
 
   public VolumeStepAnswer run(VolumeStepCall call, Restic restic) throws IOException {
     String host = "--host=" + call.getVolume();
@@ -72,11 +64,10 @@ public record ImageSnapshots(ImageExchange exchange) {
   private void load(ImageStep image, BackupSnapshot snapshot, Restic restic) throws IOException {
     String savedId = values(snapshot, ID).stream().filter(Blob::isDigest).findFirst()
         .orElseThrow(() -> new IOException("the backup does not name its image"));
-    if (exchange.localId(savedId).isEmpty()) {
-      pipeToEngine(snapshot, restic);
-    }
-    String id = exchange.localId(savedId).orElseThrow(() -> new IOException(
-        "the Engine has given the image another id: use the same image store as the lost node, or build the image again"));
+    Optional<String> local = exchange.localId(savedId);
+    String id = local.isPresent() ? local.get() : loadIntoEngine(snapshot, restic);
+    // The lost node may have had the other image store, with other ids and manifests.
+    exchange.images().saved().addAliases(id, List.of(savedId, image.getReference()));
     // A spec may name the image by the digest of this manifest.
     exchange.images().saved().manifest(id);
     // The next deploy finds it by the names that it had, unless other images have them now.
@@ -91,27 +82,12 @@ public record ImageSnapshots(ImageExchange exchange) {
         .toList();
   }
 
-  private void pipeToEngine(BackupSnapshot snapshot, Restic restic) throws IOException {
-    Pipe pipe = Pipe.open();
-    CompletableFuture<Void> loaded = CompletableFuture.runAsync(() -> {
-      try (InputStream archive = new BufferedInputStream(Channels.newInputStream(pipe.source()), PIPE_BYTES)) {
-        exchange.engine().loadImage(archive);
-      } catch (IOException broken) {
-        throw new UncheckedIOException(broken);
-      }
-    }, work -> Thread.ofPlatform().daemon().name("load-image").start(work));
-    try (OutputStream archive = Channels.newOutputStream(pipe.sink())) {
-      restic.read(archive, List.of("dump", "--quiet", snapshot.getId(), FILE));
-    } catch (IOException failure) {
-      // If the Engine has failed first, restic only saw the pipe break.
-      if (!loaded.isCompletedExceptionally()) {
-        throw failure;
-      }
-    }
+  private String loadIntoEngine(BackupSnapshot snapshot, Restic restic) throws IOException {
     try {
-      loaded.join();
-    } catch (CompletionException failure) {
-      throw new IOException("the Engine cannot load the image: " + failure.getCause().getMessage(), failure);
+      return EngineImages.id(
+          exchange.images().load(archive -> restic.read(archive, List.of("dump", "--quiet", snapshot.getId(), FILE))));
+    } catch (IllegalStateException | TemporaryFailure failure) {
+      throw new IOException("the Engine cannot load the image: " + failure.getMessage(), failure);
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.swarmd.agent.docker.image;
 
-import com.github.dockerjava.api.model.AuthConfig;
-import io.swarmd.agent.exec.TemporaryFailure;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.swarmd.api.v1.FindImageRequest;
 import io.swarmd.api.v1.FindImageResponse;
 import io.swarmd.api.v1.ImageDescription;
@@ -9,24 +8,28 @@ import io.swarmd.api.v1.ImageSource;
 import io.swarmd.api.v1.ReadImageRequest;
 import io.swarmd.images.BlobSources;
 import io.swarmd.images.CompressedBlobs;
-import io.swarmd.images.LoopbackRegistry;
+import io.swarmd.images.LoadArchive;
 import io.swarmd.images.Manifest;
 import io.swarmd.images.ReceivedImage;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Fetches one image from other nodes. The Engine pulls it from the loopback registry, which fetches the missing blobs. */
+/** Fetches one image from other nodes: the layers that the Engine lacks are downloaded and verified, and then loaded. */
 public final class ImageTransfer implements BlobSources {
 
-  /** The Engine abandons a layer after a few failures, even if valid data has arrived by then. */
-  private static final int ATTEMPTS = 3;
+  private static final Logger log = LoggerFactory.getLogger(ImageTransfer.class);
 
   private final ImageExchange exchange;
   private final String taskId;
@@ -35,10 +38,8 @@ public final class ImageTransfer implements BlobSources {
   private final ImageDescription image;
   private final Manifest manifest;
   private final Set<String> failed = new LinkedHashSet<>();
+  private final CompletableFuture<Void> cancellation = new CompletableFuture<>();
   private NodeSource source;
-  private Optional<IOException> end = Optional.empty();
-  private volatile Download download = new Download();
-  private volatile boolean cancelled;
 
   /**
    * @param taskId empty for a second copy, which has only one source
@@ -51,12 +52,12 @@ public final class ImageTransfer implements BlobSources {
     this.name = name;
     this.image = first.getImage();
     this.progress = new TransferProgress(name, image.getSize(), progress, System::nanoTime);
-    this.manifest = new Manifest(image.getMediaType(), image.getManifest().toStringUtf8());
+    this.manifest = EngineImages.manifest(image);
     this.source = new NodeSource(first);
   }
 
   /**
-   * Pulls the image unless the Engine has it, and has it named; blocks.
+   * Fetches the image unless the Engine has it, and has it named; blocks.
    *
    * @param naming gives a name to the image with this id
    * @throws IllegalStateException if the transfer fails
@@ -66,70 +67,102 @@ public final class ImageTransfer implements BlobSources {
     if (!manifest.digest().equals(image.getDigest())) {
       throw new IllegalStateException(source.node.getNodeName() + " describes another image than " + image.getDigest());
     }
-    return exchange.transfers().run(manifest, this::checkNotCancelled,
-        () -> exchange.images().idOf(manifest).map(naming).orElseGet(() -> pullAndName(naming)));
-  }
-
-  /**
-   * The temporary name is removed once the image has another one. Only the transfer that pulled it may do so: Podman finds the
-   * image by the digest also without that name, and would remove the image itself.
-   */
-  private <T> T pullAndName(Function<String, T> naming) {
-    EngineImages.TemporaryName temporary = new EngineImages.TemporaryName(exchange.registry().address(), manifest.digest());
-    T named = naming.apply(pull(temporary));
-    exchange.images().removeName(temporary.text());
-    return named;
+    // A load that the Engine has accepted cannot be cancelled. Its image is still recorded and named, but nobody waits for that.
+    CompletableFuture<T> result = CompletableFuture.supplyAsync(
+        () -> exchange.transfers().run(manifest, this::checkNotCancelled, () -> naming.apply(findOrReceive())),
+        work -> Thread.ofPlatform().daemon().name("image-transfer").start(work));
+    var _ = cancellation.thenRun(() -> result.cancel(false));
+    try {
+      return result.get();
+    } catch (ExecutionException failure) {
+      throw failure.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(failure.getCause());
+    } catch (InterruptedException interrupted) {
+      cancel();
+      throw new IllegalStateException("interrupted", interrupted);
+    }
   }
 
   private void checkNotCancelled() {
-    if (cancelled) {
+    if (cancellation.isDone()) {
       throw new CancellationException("the pull was cancelled");
     }
   }
 
-  private String pull(EngineImages.TemporaryName temporary) {
-    LoopbackRegistry registry = exchange.registry();
-    ReceivedImage coming = exchange.received().receive(manifest, this, new EngineBlobs(exchange.images()));
-    try (LoopbackRegistry.Login login = registry.admit(coming)) {
-      AuthConfig own = new AuthConfig().withRegistryAddress(registry.address())
-          .withUsername(login.user()).withPassword(login.password());
-      pull(temporary, own);
-      String id = EngineImages.id(exchange.images().inspect(temporary.text())
-          .orElseThrow(() -> new IllegalStateException("the Engine does not keep image " + name)));
-      exchange.images().remember(id, manifest, image.getRegistryNamesList());
-      return id;
-    } catch (IOException unwritten) {
-      throw new IllegalStateException("image " + name + " cannot be recorded: " + unwritten.getMessage(), unwritten);
+  private String findOrReceive() {
+    return EngineImages.id(exchange.images().recognize(image).filter(exchange.images()::isComplete).orElseGet(this::receive));
+  }
+
+  private JsonNode receive() {
+    EngineBlobs local = new EngineBlobs(exchange.images());
+    ReceivedImage coming = exchange.received().receive(manifest, this, local);
+    try {
+      LoadArchive archive = LoadArchive.of(coming, platform());
+      JsonNode loaded = loadMissingLayers(archive, local.sharedLayers(archive.diffIds()));
+      record(loaded, archive);
+      return loaded;
+    } catch (IOException failure) {
+      throw new IllegalStateException(failure.getMessage(), failure);
     } finally {
       coming.finish();
     }
   }
 
-  private void pull(EngineImages.TemporaryName temporary, AuthConfig login) {
-    for (int attempt = 1; ; attempt++) {
-      download = new Download();
-      checkNotCancelled();
-      try {
-        download.runWithoutTls(exchange.engine(), temporary.repository(), temporary.digest(), login);
-        return;
-      } catch (CancellationException | TemporaryFailure passed) {
-        throw passed;
-      } catch (RuntimeException failure) {
-        if (attempt == ATTEMPTS || terminalFailure().isPresent()) {
-          throw failure;
-        }
-      }
-    }
+  /** Only an image of several platforms leaves a choice. */
+  private Manifest.Platform platform() {
+    String architecture =
+        image.getArchitecturesCount() == 0 ? image.getArchitecture() : exchange.engine().json("/version").path("Arch").asText();
+    return new Manifest.Platform(image.getOs(), architecture,
+        architecture.equals(image.getArchitecture()) ? image.getVariant() : "");
   }
 
-  private synchronized Optional<IOException> terminalFailure() {
-    return end;
+  /**
+   * All layers are loaded if the shared ones do not suffice. They may have been pruned meanwhile. And the containerd image store
+   * can run a layer that it got with another compression, but cannot pass it on.
+   */
+  private JsonNode loadMissingLayers(LoadArchive archive, int shared) throws IOException {
+    if (shared > 0) {
+      try {
+        JsonNode loaded = load(archive, shared);
+        if (exchange.images().isComplete(loaded)) {
+          return loaded;
+        }
+      } catch (IllegalStateException rejected) {
+        if (String.valueOf(rejected.getMessage()).contains(EngineImages.NO_SPACE)) {
+          throw rejected;
+        }
+        log.debug("the Engine needs all layers of image {}: {}", name, rejected.getMessage());
+      }
+    }
+    return load(archive, 0);
+  }
+
+  private JsonNode load(LoadArchive archive, int omitted) throws IOException {
+    archive.fetchLayers(omitted);
+    requireNeeded();
+    return exchange.images().load(output -> archive.write(omitted, output));
+  }
+
+  private void record(JsonNode loaded, LoadArchive archive) throws IOException {
+    String id = EngineImages.id(loaded);
+    try {
+      exchange.images().remember(loaded, image);
+      exchange.images().saved().addAliases(id, List.of(archive.configDigest()));
+      exchange.images().saved().registryNames().remember(id, image.getRegistryNamesList());
+    } catch (IOException unwritten) {
+      throw new IOException("image " + name + " cannot be recorded: " + unwritten.getMessage(), unwritten);
+    }
   }
 
   /** Cancels {@link #run}. In-flight blobs are kept for a while. */
   public void cancel() {
-    cancelled = true;
-    download.close();
+    cancellation.complete(null);
+  }
+
+  @Override
+  public void requireNeeded() throws IOException {
+    if (cancellation.isDone()) {
+      throw new IOException("no task needs the image any more");
+    }
   }
 
   private final class NodeSource implements Source {
@@ -166,18 +199,14 @@ public final class ImageTransfer implements BlobSources {
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
       int taken = super.read(target, offset, length);
-      if (cancelled) {
-        throw new IOException("no task needs the image any more");
-      }
+      requireNeeded();
       return taken;
     }
   }
 
   @Override
   public synchronized Source current() throws IOException {
-    if (cancelled) {
-      throw new IOException("no task needs the image any more");
-    }
+    requireNeeded();
     if (failed.contains(source.node.getNodeId())) {
       source = new NodeSource(nextSource());
     }
@@ -208,14 +237,5 @@ public final class ImageTransfer implements BlobSources {
     if (broken == source) {
       failed.add(source.node.getNodeId());
     }
-  }
-
-  /** Aborts the pull, which the Engine would retry for minutes. */
-  @Override
-  public void abort(IOException reason) {
-    synchronized (this) {
-      end = Optional.of(reason);
-    }
-    download.fail(new IllegalStateException(reason.getMessage(), reason));
   }
 }

@@ -3,7 +3,6 @@ package io.swarmd.agent.docker.plugin;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.swarmd.agent.system.NetworkNamespace;
 import io.swarmd.api.ContainerSpec.DNSConfig;
 import io.swarmd.api.NetworkAttachment;
 import io.swarmd.api.Task;
@@ -41,11 +40,6 @@ public final class EngineNames {
   private static Optional<Path> engine(String address) {
     return EngineNamespaces.engines().filter(process -> listensAt(address, arguments(process)))
         .min(Comparator.comparing(process -> !isInOwnNetwork(process)));
-  }
-
-  /** The network of the Engine at an address; that of this process if the Engine cannot be seen. */
-  public static NetworkNamespace network(String address) {
-    return new NetworkNamespace(engine(address).map(process -> process.resolve("ns/net")).orElse(OWN_NETWORK));
   }
 
   private static List<String> arguments(Path process) {

@@ -5,40 +5,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The registry serves an Engine while blobs arrive from other nodes. */
+/** Blobs arrive from other nodes, and become an archive for the Engine. */
 @Timeout(TEST_SECONDS)
-@Tag("longer")
-class LoopbackRegistryTest {
+class ReceivedImageTest {
 
   private static final int SIZE = 1_000_000;
+  private static final Manifest.Platform AMD64 = new Manifest.Platform("linux", "amd64", "");
 
   private final TestImage image = new TestImage(SIZE, 10);
   private final String layer = TestImage.digest(image.layers.getFirst());
@@ -47,19 +43,10 @@ class LoopbackRegistryTest {
   private Instant now = Instant.EPOCH;
   @TempDir private Path directory;
   private ReceivedBlobs parts;
-  private LoopbackRegistry registry;
-  private String login = "";
 
   @BeforeEach
   void open() throws IOException {
     parts = new ReceivedBlobs(directory, () -> now);
-    registry = new LoopbackRegistry(
-        ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0)));
-  }
-
-  @AfterEach
-  void close() {
-    registry.close();
   }
 
   /** Nodes that are used in turn. */
@@ -85,11 +72,6 @@ class LoopbackRegistryTest {
       failures.add(reason);
       current += source == sources.get(current) ? 1 : 0;
     }
-
-    @Override
-    public void abort(IOException reason) {
-      failures.add("gave up: " + reason.getMessage());
-    }
   }
 
   private InputStream good(String digest, long offset) {
@@ -99,77 +81,63 @@ class LoopbackRegistryTest {
   }
 
   private ReceivedImage receive(Manifest manifest, BlobSources.Source... sources) {
-    ReceivedImage coming = parts.receive(manifest, new Nodes(sources), (part, offset) -> Optional.empty());
-    LoopbackRegistry.Login admitted = registry.admit(coming);
-    login = encoded(admitted.user() + ":" + admitted.password());
-    return coming;
+    return parts.receive(manifest, new Nodes(sources), (part, offset) -> Optional.empty());
   }
 
-  private static String encoded(String text) {
-    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+  private byte[] fetchBase(ReceivedImage coming) throws IOException {
+    Blob base = image.platform().layers().getFirst();
+    coming.fetch(List.of(base));
+    try (InputStream bytes = coming.open(base, 0)) {
+      return bytes.readAllBytes();
+    }
   }
 
-  private HttpResponse<byte[]> get(String path, String... headers) throws IOException, InterruptedException {
-    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + registry.address() + path))
-        .version(HttpClient.Version.HTTP_1_1);
-    if (!login.isEmpty()) {
-      request.header("Authorization", "Basic " + login);
+  private static Map<String, byte[]> entries(LoadArchive archive, int omitted) throws IOException {
+    ByteArrayOutputStream written = new ByteArrayOutputStream();
+    archive.fetchLayers(omitted);
+    archive.write(omitted, written);
+    Map<String, byte[]> entries = new HashMap<>();
+    TarArchiveInputStream tar = new TarArchiveInputStream(new ByteArrayInputStream(written.toByteArray()));
+    for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
+      entries.put(entry.getName(), tar.readAllBytes());
     }
-    if (headers.length > 0) {
-      request.headers(headers);
-    }
-    try (HttpClient client = HttpClient.newHttpClient()) {
-      return client.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
-    }
+    return entries;
+  }
+
+  private static String path(String digest) {
+    return "blobs/sha256/" + Blob.hex(digest);
   }
 
   @Test
-  void servesManifestThenBlobs() throws Exception {
-    receive(image.index(), this::good);
-    assertThat(get("/v2/").statusCode()).isEqualTo(200);
-    HttpResponse<byte[]> index = get("/v2/app/manifests/" + image.index().digest());
-    assertThat(index.body()).asString(StandardCharsets.UTF_8).isEqualTo(image.index().text());
-    assertThat(index.headers().firstValue("Content-Type")).contains("application/vnd.oci.image.index.v1+json");
-    assertThat(index.headers().firstValue("Docker-Content-Digest")).contains(image.index().digest());
-    assertThat(get("/v2/app/blobs/" + layer).statusCode()).as("before its manifest").isEqualTo(404);
-    assertThat(get("/v2/app/manifests/" + image.platform().digest()).body()).asString(StandardCharsets.UTF_8)
-        .isEqualTo(image.platform().text());
-    assertThat(get("/v2/app/blobs/" + layer).body()).isEqualTo(image.layers.getFirst());
-    HttpResponse<byte[]> rest = get("/v2/app/blobs/" + layer, "Range", "bytes=999990-");
-    assertThat(rest.statusCode()).isEqualTo(206);
-    assertThat(rest.body()).isEqualTo(Arrays.copyOfRange(image.layers.getFirst(), 999_990, SIZE));
-    HttpResponse<byte[]> unknown = get("/v2/app/manifests/" + Blob.digest("another"));
-    assertThat(unknown.statusCode()).isEqualTo(404);
-    assertThat(new String(unknown.body(), StandardCharsets.UTF_8)).startsWith("{\"errors\":[{\"code\":\"MANIFEST_UNKNOWN\",");
+  @Tag("images-between-nodes-5")
+  void archiveHasOnePlatformWithoutTheSharedLayers() throws Exception {
+    String top = TestImage.digest(image.layers.getLast());
+    LoadArchive archive = LoadArchive.of(receive(image.index(), this::good), AMD64);
+
+    Map<String, byte[]> entries = entries(archive, 1);
+
+    assertThat(archive.diffIds()).containsExactly(layer, top);
+    assertThat(entries).containsOnlyKeys("oci-layout", "index.json", "manifest.json", path(image.index().digest()),
+        path(image.platform().digest()), path(image.id()), path(top));
+    assertThat(entries.get("index.json")).asString(StandardCharsets.UTF_8).contains(image.index().digest());
+    assertThat(entries.get("manifest.json")).asString(StandardCharsets.UTF_8)
+        .isEqualTo("[{\"Config\":\"%s\",\"Layers\":[\"%s\",\"%s\"]}]", path(image.id()), path(layer), path(top));
+    assertThat(reads).doesNotContain("0 of " + SIZE);
+    assertThat(entries(archive, 0).get(path(layer))).isEqualTo(image.layers.getFirst());
   }
 
   @Test
-  @Tag("images-between-nodes-21")
-  void rejectsOtherLocalClients() throws Exception {
-    receive(image.platform(), this::good);
-    login = "";
-    HttpResponse<byte[]> refused = get("/v2/app/manifests/" + image.platform().digest());
-    assertThat(refused.statusCode()).isEqualTo(401);
-    assertThat(refused.headers().firstValue("WWW-Authenticate")).contains("Basic realm=\"swarmd\"");
-    login = encoded("swarmd:guess");
-    assertThat(get("/v2/").statusCode()).isEqualTo(401);
-  }
-
-  @Test
-  void rejectsTlsImmediately() throws IOException {
-    URI address = URI.create("http://" + registry.address());
-    try (Socket socket = new Socket(address.getHost(), address.getPort())) {
-      socket.getOutputStream().write(0x16);
-      assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-          .startsWith("HTTP/1.1 400 Bad Request\r\n");
-    }
+  void rejectsAnIndexWithoutThePlatform() {
+    assertThatThrownBy(() -> LoadArchive.of(receive(image.index(), this::good), new Manifest.Platform("linux", "arm64", "v8")))
+        .hasMessage("the image has no manifest for linux/arm64");
   }
 
   @Test
   @Tag("images-between-nodes-9")
   void anotherNodeContinuesAtTheBlockWhereOneDied() throws Exception {
-    receive(image.platform(), (digest, offset) -> new ByteArrayInputStream(image.part(digest), 0, 600_000), this::good);
-    assertThat(get("/v2/app/blobs/" + layer).body()).isEqualTo(image.layers.getFirst());
+    ReceivedImage coming =
+        receive(image.platform(), (digest, offset) -> new ByteArrayInputStream(image.part(digest), 0, 600_000), this::good);
+    assertThat(fetchBase(coming)).isEqualTo(image.layers.getFirst());
     assertThat(reads).containsExactly("524288 of " + SIZE);
     assertThat(failures).containsExactly("it ended after 524288 of " + SIZE + " bytes");
   }
@@ -177,13 +145,18 @@ class LoopbackRegistryTest {
   @Test
   @Tag("images-between-nodes-11")
   void withholdsCorruptBlobAndFailsOver() throws Exception {
-    receive(image.platform(), (digest, offset) -> {
+    CompletableFuture<Void> opened = new CompletableFuture<>();
+    ReceivedImage coming = receive(image.platform(), (digest, offset) -> {
+      opened.join();
       byte[] wrong = image.part(digest).clone();
       wrong[SIZE / 2]++;
       return new ByteArrayInputStream(wrong);
     }, this::good);
-    assertThatThrownBy(() -> get("/v2/app/blobs/" + layer)).isInstanceOf(IOException.class);
-    assertThat(get("/v2/app/blobs/" + layer).body()).isEqualTo(image.layers.getFirst());
+    try (InputStream third = coming.open(layer, 0).orElseThrow()) {
+      opened.complete(null);
+      assertThatThrownBy(third::readAllBytes).isInstanceOf(IOException.class);
+    }
+    assertThat(fetchBase(coming)).isEqualTo(image.layers.getFirst());
     assertThat(reads).containsExactly("0 of " + SIZE);
     assertThat(failures).containsExactly("it sent wrong bytes");
   }
@@ -247,25 +220,26 @@ class LoopbackRegistryTest {
   @Tag("images-between-nodes-27")
   void aFullDiskEndsTheTransferWithTheReason() throws Exception {
     Files.createSymbolicLink(directory.resolve(Blob.hex(layer)), Path.of("/dev/full"));
-    receive(image.platform(), this::good, this::good);
-    assertThatThrownBy(() -> get("/v2/app/blobs/" + layer)).isInstanceOf(IOException.class);
-    assertThat(failures).containsOnly(
-        "gave up: blobs of images cannot be written to " + directory + ": No space left on device");
+    assertThatThrownBy(() -> fetchBase(receive(image.platform(), this::good, this::good)))
+        .hasMessage("blobs of images cannot be written to " + directory + ": No space left on device");
+    assertThat(failures).as("no source is at fault").isEmpty();
   }
 
   @Test
   @Tag("images-between-nodes-10")
   void reportsMissingSource() {
-    receive(image.platform());
-    assertThatThrownBy(() -> get("/v2/app/blobs/" + layer)).isInstanceOf(IOException.class);
-    assertThat(failures).containsOnly("gave up: no node has it");
+    assertThatThrownBy(() -> fetchBase(receive(image.platform()))).hasMessage("no node has it");
   }
 
   @Test
   @Tag("images-between-nodes-26")
   void deletesFilesAfterUseAndOnRestart() throws Exception {
     ReceivedImage coming = receive(image.platform(), this::good);
-    get("/v2/app/blobs/" + layer);
+    fetchBase(coming);
+    now = now.plusSeconds(601);
+    parts.sweep();
+    assertThat(files()).as("while other layers arrive").isEqualTo(1);
+    fetchBase(coming);
     coming.finish();
     now = now.plusSeconds(599);
     parts.sweep();
@@ -275,8 +249,7 @@ class LoopbackRegistryTest {
     assertThat(files()).isZero();
     assertThat(parts.image(image.platform().digest())).isEmpty();
 
-    receive(image.platform(), this::good);
-    get("/v2/app/blobs/" + layer);
+    fetchBase(receive(image.platform(), this::good));
     parts = new ReceivedBlobs(directory, () -> now);
     assertThat(files()).as("after a crash").isZero();
   }

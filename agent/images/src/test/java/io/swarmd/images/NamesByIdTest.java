@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class RegistryNamesTest {
+class NamesByIdTest {
 
   private static final String ID = "sha256:" + "ab".repeat(32);
 
@@ -16,11 +16,11 @@ class RegistryNamesTest {
 
   @Test
   void namesSurviveRestart() throws IOException {
-    RegistryNames names = new RegistryNames(directory);
+    NamesById names = new NamesById(directory);
     assertThat(names.of(ID)).isEmpty();
     names.remember(ID, List.of("nginx@sha256:1", "registry.example/nginx@sha256:2"));
-    assertThat(new RegistryNames(directory).of(ID)).containsExactly("nginx@sha256:1", "registry.example/nginx@sha256:2");
+    assertThat(new NamesById(directory).of(ID)).containsExactly("nginx@sha256:1", "registry.example/nginx@sha256:2");
     names.forget(ID);
-    assertThat(new RegistryNames(directory).of(ID)).isEmpty();
+    assertThat(new NamesById(directory).of(ID)).isEmpty();
   }
 }

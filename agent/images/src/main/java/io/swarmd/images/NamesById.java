@@ -9,17 +9,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/**
- * Remembers the registry names ({@code NAME@DIGEST}) of images received from other nodes. The Engine does not know these names,
- * and would treat the images as locally built. Thread-safe.
- */
-public final class RegistryNames {
+/** Stores names of images that the Engine does not know them by. Thread-safe. */
+public final class NamesById {
 
   private final Path directory;
   private final Map<String, List<String>> byId = new ConcurrentHashMap<>();
 
   /** @param directory has a file for each image */
-  RegistryNames(Path directory) throws IOException {
+  NamesById(Path directory) throws IOException {
     this.directory = directory;
     Files.createDirectories(directory);
     try (Stream<Path> files = Files.list(directory)) {
@@ -30,19 +27,28 @@ public final class RegistryNames {
     }
   }
 
-  /** Empty for images that the Engine built or pulled itself. */
   public List<String> of(String id) {
     return byId.getOrDefault(id, List.of());
   }
 
-  public void remember(String id, List<String> names) throws IOException {
+  Stream<String> ids(String name) {
+    return byId.entrySet().stream().filter(image -> image.getValue().contains(name)).map(Map.Entry::getKey);
+  }
+
+  /** Keeps the image's earlier names. */
+  synchronized void add(String id, Stream<String> names) throws IOException {
+    remember(id, Stream.concat(of(id).stream(), names).distinct().toList());
+  }
+
+  /** Replaces the image's names, unless there are no new ones. */
+  public synchronized void remember(String id, List<String> names) throws IOException {
     if (!names.isEmpty() && !names.equals(byId.get(id))) {
       RecordFile.replace(directory.resolve(Blob.hex(id)), String.join("\n", names) + "\n");
       byId.put(id, List.copyOf(names));
     }
   }
 
-  void forget(String id) {
+  synchronized void forget(String id) {
     if (byId.remove(id) != null) {
       SavedImages.delete(directory.resolve(Blob.hex(id)));
     }
