@@ -24,6 +24,7 @@ import io.swarmd.api.UpdateSecretRequest;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.Volume;
 import io.swarmd.api.VolumeSpec;
+import io.swarmd.swarmctl.task.PortText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -273,6 +274,15 @@ class StackDeploymentTest {
     line.shows("stack", "deploy", "-d", "-c", file, "--resolve-image", "never", "shop");
     assertThat(line.err).isEqualTo("Warning: shop_web mounts " + directory.resolve("site")
         + " from the node that runs the task: each node has its own data there\n");
+  }
+
+  @Test
+  void aRangeOnOneAddressIsOnePartOfTheLabel() throws IOException {
+    ServiceSpec turn = deployed("web: {image: coturn, ports: ['[::1]:49152-65535:49152-65535/udp', '127.0.0.1:8080:80']}");
+
+    assertThat(turn.getAnnotations().getLabelsMap())
+        .containsEntry("swarmd.host-ip", "127.0.0.1:8080:80,[::1]:49152-65535:49152-65535/udp");
+    assertThat(PortText.published(turn.getEndpoint().getPortsList())).isEqualTo("*:8080->80/tcp,*:49152-65535->49152-65535/udp");
   }
 
   @Test

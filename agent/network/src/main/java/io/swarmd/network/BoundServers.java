@@ -3,16 +3,20 @@ package io.swarmd.network;
 import io.swarmd.api.PortConfig;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.address.IpAddress;
+import io.swarmd.model.port.PortRange;
+import io.swarmd.model.port.PublishedRange;
 import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.rules.Chain;
 import io.swarmd.network.rules.RuleTable;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -21,7 +25,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets published ports reach servers that bind to the address of their host name. Clients arrive at the task's address on the
  * node's bridge, while the host name is that of an overlay network. Under Compose, both are the same. The kernel reports no new
- * listener, so a task is polled until it listens on all its published ports. Not thread-safe: runs on one loop.
+ * listener, so a task is polled until it listens on all its published ports, or on enough of a range to show how it binds them.
+ * Not thread-safe: runs on one loop.
  */
 final class BoundServers {
 
@@ -33,16 +38,14 @@ final class BoundServers {
   /** Between those limits, the interval is this fraction of the time waited. Some ports never get a listener. */
   private static final int POLL_DIVISOR = 50;
 
-  private record Port(boolean datagrams, int number) {}
-
-  private record Redirect(Port port, IpAddress from, IpAddress to) {
+  private record Redirect(PortRange ports, IpAddress from, IpAddress to) {
 
     String family() {
       return from.isIpv4() ? "ip" : "ip6";
     }
 
     String rule() {
-      return "%s daddr %s %s dport %d dnat to %s".formatted(family(), from, port.datagrams ? "udp" : "tcp", port.number, to);
+      return "%s daddr %s %s dport %s dnat to %s".formatted(family(), from, ports.protocolName(), ports.numbers(), to);
     }
   }
 
@@ -57,54 +60,63 @@ final class BoundServers {
 
   /** Call this whenever the network of a task has been opened. That ends the polling of an earlier call. */
   void watch(String taskId) {
-    tasks.apply(taskId).filter(open -> !ports(open).isEmpty() && !RequiredNetworks.overlayIds(open.task()).isEmpty())
-        .ifPresent(open -> pollAfter(open, Duration.ZERO, List.of()));
-  }
-
-  private void pollAfter(OpenTask open, Duration waited, List<Redirect> written) {
-    Duration delay = Collections.max(List.of(MIN_POLL, Collections.min(List.of(MAX_POLL, waited.dividedBy(POLL_DIVISOR)))));
-    loop.schedule(delay, () -> {
-      if (tasks.apply(open.task().getId()).filter(current -> current == open).isPresent()) {
-        poll(open, waited.plus(delay), written);
+    tasks.apply(taskId).filter(open -> !RequiredNetworks.overlayIds(open.task()).isEmpty()).ifPresent(open -> {
+      List<PortRange> ports = PublishedRange.of(open.task()).stream().map(PublishedRange::targets)
+          .filter(targets -> targets.protocol() != PortConfig.Protocol.SCTP).distinct().toList();
+      if (!ports.isEmpty()) {
+        pollAfter(open, ports, Duration.ZERO, List.of());
       }
     });
   }
 
-  private void poll(OpenTask open, Duration waited, List<Redirect> written) {
+  private void pollAfter(OpenTask open, List<PortRange> ports, Duration waited, List<Redirect> written) {
+    Duration delay = Collections.max(List.of(MIN_POLL, Collections.min(List.of(MAX_POLL, waited.dividedBy(POLL_DIVISOR)))));
+    loop.schedule(delay, () -> {
+      if (tasks.apply(open.task().getId()).filter(current -> current == open).isPresent()) {
+        poll(open, ports, waited.plus(delay), written);
+      }
+    });
+  }
+
+  private void poll(OpenTask open, List<PortRange> ports, Duration waited, List<Redirect> written) {
     try {
-      Map<Port, Set<IpAddress>> listeners = listeners(open);
-      List<Redirect> wanted = ports(open).stream().filter(listeners::containsKey)
-          .flatMap(port -> redirects(open, port, listeners.get(port)).stream()).toList();
+      NavigableMap<PortRange, Set<IpAddress>> listeners = listeners(open, ports);
+      // The servers of a range open and close their ports all the time, so its rule stays once it is written.
+      List<Redirect> wanted = new ArrayList<>();
+      boolean isComplete = true;
+      for (PortRange range : ports) {
+        Set<PortRange> listening = range.partsIn(listeners.navigableKeySet());
+        List<Redirect> kept = written.stream().filter(old -> !range.isSingle() && old.ports().equals(range)).toList();
+        wanted.addAll(!kept.isEmpty() ? kept : redirects(open, range,
+            listening.stream().flatMap(port -> listeners.get(port).stream()).collect(Collectors.toSet())));
+        isComplete &= !kept.isEmpty() || listening.size() >= Math.min(range.size(), PublishedRange.MIN_SIZE);
+      }
       if (!wanted.equals(written)) {
         write(open, wanted);
       }
-      if (!listeners.keySet().containsAll(ports(open))) {
-        pollAfter(open, waited, wanted);
+      if (!isComplete) {
+        pollAfter(open, ports, waited, wanted);
       }
     } catch (KernelException failure) {
       log.debug("cannot check the servers of task {}: {}", open.task().getId(), failure.getMessage());
-      pollAfter(open, waited, written);
+      pollAfter(open, ports, waited, written);
     }
   }
 
-  private static List<Port> ports(OpenTask open) {
-    return open.task().getEndpoint().getPortsList().stream().filter(port -> port.getProtocol() != PortConfig.Protocol.SCTP)
-        .map(port -> new Port(port.getProtocol() == PortConfig.Protocol.UDP, port.getTargetPort())).distinct().toList();
-  }
-
-  private static Map<Port, Set<IpAddress>> listeners(OpenTask open) {
-    Map<Port, Set<IpAddress>> listeners = new HashMap<>();
-    ports(open).stream().map(Port::datagrams).distinct().forEach(datagrams -> open.namespace().listeners(datagrams)
-        .forEach((number, addresses) -> listeners.put(new Port(datagrams, number), addresses)));
+  private static NavigableMap<PortRange, Set<IpAddress>> listeners(OpenTask open, List<PortRange> ports) {
+    NavigableMap<PortRange, Set<IpAddress>> listeners = new TreeMap<>();
+    ports.stream().map(PortRange::protocol).distinct().forEach(protocol ->
+        open.namespace().listeners(protocol == PortConfig.Protocol.UDP)
+            .forEach((number, addresses) -> listeners.put(new PortRange(protocol, number), addresses)));
     return listeners;
   }
 
   /** None for a server that listens on all addresses, or only on loopback. */
-  private static List<Redirect> redirects(OpenTask open, Port port, Set<IpAddress> bound) {
+  private static List<Redirect> redirects(OpenTask open, PortRange ports, Set<IpAddress> bound) {
     List<IpAddress> own = bound.stream().filter(open.addresses()::contains).sorted().toList();
     return open.outside().addresses().stream().filter(outside -> !bound.contains(outside))
         .flatMap(outside -> own.stream().filter(address -> address.isIpv4() == outside.isIpv4()).limit(1)
-            .map(address -> new Redirect(port, outside, address)))
+            .map(address -> new Redirect(ports, outside, address)))
         .toList();
   }
 

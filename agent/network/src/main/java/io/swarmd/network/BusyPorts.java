@@ -1,35 +1,25 @@
 package io.swarmd.network;
 
 import io.swarmd.loop.EventLoop;
-import io.swarmd.network.state.PortKey;
+import io.swarmd.model.port.PortRange;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 
 /** Reports the published ports that other programs use, and retries them while there are any. Runs on the network loop. */
 final class BusyPorts {
 
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
-  private static final int MAX_REPORTED = 100;
 
   private final EventLoop loop;
   private final PublishedPorts ports;
   private final Runnable changed;
-  private Set<PortKey> reported = Set.of();
+  private Set<PortRange> reported = Set.of();
   private boolean scheduled;
 
   BusyPorts(EventLoop loop, PublishedPorts ports, Runnable changed) {
     this.loop = loop;
     this.ports = ports;
     this.changed = changed;
-  }
-
-  static Optional<String> toLabel(Set<PortKey> busy) {
-    return busy.stream().sorted(Comparator.comparing(PortKey::number).thenComparing(PortKey::protocol)).limit(MAX_REPORTED)
-        .map(port -> port.number() + "/" + port.protocol().name().toLowerCase(Locale.ROOT))
-        .reduce((first, next) -> first + "," + next);
   }
 
   /** Call this after ports were written. */

@@ -1,13 +1,14 @@
 package io.swarmd.network;
 
 import io.swarmd.api.PortConfig;
-import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.model.address.IpAddress;
-import io.swarmd.model.port.HostAddresses;
+import io.swarmd.model.port.PublishedRange;
 import io.swarmd.model.status.NextStep;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Finds published ports that no client reaches, because the kernel cannot translate IPv6 to IPv4. On machines with an IPv4
@@ -26,16 +27,21 @@ final class Ipv4OnlyServers {
     if (addresses.isEmpty() || addresses.stream().flatMap(text -> IpAddress.parse(text).stream()).anyMatch(IpAddress::isIpv4)) {
       return List.of();
     }
-    return tasks.stream().flatMap(open -> open.task().getEndpoint().getPortsList().stream()
-            .filter(port -> isPublic(open.task(), port) && open.namespace().ipv4OnlyPorts().contains(port.getTargetPort()))
-            .map(port -> "published port %d refuses clients: the node has only IPv6, and its task listens only on IPv4"
-                .formatted(port.getPublishedPort())))
+    return tasks.stream().flatMap(Ipv4OnlyServers::unreachable)
+        .map("published port %s refuses clients: the node has only IPv6, and its task listens only on IPv4"::formatted)
         .distinct().sorted().map(text -> NetworkFault.newBuilder().setCode(NetworkFault.Code.IPV4_ONLY_SERVER).setText(text)
             .setNextStep(NextStep.LISTEN_ON_IPV6.text()).build()).toList();
   }
 
-  private static boolean isPublic(Task task, PortConfig port) {
-    return port.getProtocol() == PortConfig.Protocol.TCP && port.getPublishMode() == PortConfig.PublishMode.INGRESS
-        && HostAddresses.of(task.getServiceAnnotations(), port).isEmpty();
+  private static Stream<String> unreachable(OpenTask open) {
+    List<PublishedRange> ranges = PublishedRange.of(open.task()).stream().filter(Ipv4OnlyServers::isPublic).toList();
+    Set<Integer> ipv4Only = ranges.isEmpty() ? Set.of() : open.namespace().ipv4OnlyPorts();
+    return ranges.stream()
+        .filter(range -> ipv4Only.stream().anyMatch(port -> port >= range.target() && port <= range.targets().last()))
+        .map(range -> range.ports().numbers());
+  }
+
+  private static boolean isPublic(PublishedRange range) {
+    return range.ports().protocol() == PortConfig.Protocol.TCP && range.isIngress() && range.addresses().isEmpty();
   }
 }

@@ -1,9 +1,11 @@
 package io.swarmd.network;
 
-import io.swarmd.api.PortConfig;
 import io.swarmd.api.Task;
 import io.swarmd.model.address.Subnet;
-import io.swarmd.network.state.PortKey;
+import io.swarmd.model.port.PortRange;
+import io.swarmd.model.port.PublishedRange;
+import io.swarmd.network.state.ClusterNetworks;
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -22,8 +24,13 @@ public record LocalTask(Task task, OutsideLink outside, boolean serving) {
   }
 
   /** Returns the ports that every node publishes for it. */
-  Stream<PortKey> ingressPorts() {
-    return task.getEndpoint().getPortsList().stream().filter(port -> port.getPublishMode() == PortConfig.PublishMode.INGRESS)
-        .map(port -> new PortKey(port.getProtocol(), port.getPublishedPort()));
+  public List<PublishedRange> ingressRanges() {
+    return PublishedRange.of(task).stream().filter(PublishedRange::isIngress).toList();
+  }
+
+  /** Returns its ports as the managers announce them, which is in pieces while other tasks have overlapping ranges. */
+  Stream<PortRange> ingressPorts(ClusterNetworks state) {
+    return ingressRanges().stream().map(PublishedRange::ports).flatMap(own -> own.isSingle() ? Stream.of(own)
+        : Stream.concat(Stream.of(own), state.shares().keySet().stream().filter(own::overlaps)));
   }
 }

@@ -8,13 +8,13 @@ import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.loop.Backoff;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.address.IpAddress;
+import io.swarmd.model.port.PortRange;
 import io.swarmd.network.image.LruCache;
 import io.swarmd.network.kernel.Deletion;
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.liveness.PeerMonitor;
 import io.swarmd.network.overlay.Beacons;
 import io.swarmd.network.state.ClusterNetworks;
-import io.swarmd.network.state.PortKey;
 import io.swarmd.network.tunnel.EncryptionSwitch;
 import io.swarmd.network.tunnel.NodeTunnel;
 import io.swarmd.network.vip.VirtualIps;
@@ -90,7 +90,7 @@ final class NetworkReconciler {
   private ClusterNetworks received = ClusterNetworks.NOTHING;
   private volatile ClusterNetworks state = ClusterNetworks.NOTHING;
   /** The nodes that each published port avoids. */
-  private Map<PortKey, Set<String>> avoidedShares = Map.of();
+  private Map<PortRange, Set<String>> avoidedShares = Map.of();
 
   /** The state that the name service and proxies use: without the targets to avoid. */
   private ClusterNetworks namesState = ClusterNetworks.NOTHING;
@@ -267,8 +267,8 @@ final class NetworkReconciler {
     // Also before it is serving, because other nodes may learn of that first.
     tasks.all().stream().map(open -> open.task().getId()).filter(id -> !withdrawals.has(id) && !down.has(id))
         .map(Beacons::ofTask).forEach(live::add);
-    Set<PortKey> served =
-        localTasks().stream().filter(LocalTask::serving).flatMap(LocalTask::ingressPorts).collect(Collectors.toSet());
+    Set<PortRange> served = localTasks().stream().filter(LocalTask::serving).flatMap(task -> task.ingressPorts(state))
+        .collect(Collectors.toSet());
     served.forEach(port -> live.add(Beacons.ofPort(port)));
     attempt("answer probes for live tasks", () -> ingress.setBeacons(live, !adoption.isOver()));
     peers.update(state, ingress.addresses());
@@ -278,7 +278,7 @@ final class NetworkReconciler {
   private void writePorts(ClusterNetworks view) {
     helpers.ports().apply(view, node, localTasks());
     busyPorts.update();
-    Map<PortKey, Set<String>> avoided = new HashMap<>();
+    Map<PortRange, Set<String>> avoided = new HashMap<>();
     state.shares().forEach((port, shares) -> shares.keySet().stream().filter(id -> !view.shares().get(port).containsKey(id))
         .forEach(id -> avoided.computeIfAbsent(port, _ -> new HashSet<>()).add(id)));
     if (!avoidedShares.entrySet().containsAll(avoided.entrySet())) {

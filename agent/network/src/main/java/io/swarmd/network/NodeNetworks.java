@@ -24,6 +24,7 @@ import io.swarmd.model.address.Subnet;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.node.PathFault;
 import io.swarmd.model.port.PortNumber;
+import io.swarmd.model.port.UnavailablePorts;
 import io.swarmd.network.image.DirectImages;
 import io.swarmd.network.image.NodeSockets;
 import io.swarmd.network.kernel.Kernel;
@@ -162,7 +163,7 @@ public final class NodeNetworks implements TaskNetworks {
     helpers.names().checkServers().ifPresent(carrying.getNetworkBuilder()::addFaults);
     helpers.ports().problem().lines().findFirst()
         .ifPresent(words -> carrying.getEngineBuilder().putLabels(NetworkLabels.PORTS_MISSING, words));
-    BusyPorts.toLabel(helpers.ports().busy())
+    UnavailablePorts.toLabel(helpers.ports().busy())
         .ifPresent(ports -> carrying.getEngineBuilder().putLabels(NetworkLabels.PORTS_BUSY, ports));
     PathFault.toLabel(peers.brokenPaths())
         .ifPresent(paths -> carrying.getEngineBuilder().putLabels(NetworkLabels.BROKEN_PATHS, paths));

@@ -4,8 +4,8 @@ import io.swarmd.api.Node;
 import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworkFault;
+import io.swarmd.model.port.PortRange;
 import io.swarmd.network.state.ClusterNetworks;
-import io.swarmd.network.state.PortKey;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +46,7 @@ public interface PublishedPorts extends AutoCloseable {
    *
    * @param avoided the ids of the nodes that each port avoids
    */
-  default void retryUnanswered(Map<PortKey, Set<String>> avoided) {}
+  default void retryUnanswered(Map<PortRange, Set<String>> avoided) {}
 
   /**
    * Repairs what other programs changed; firewall rules in the background. Completes with descriptions of the restored objects,
@@ -69,7 +69,7 @@ public interface PublishedPorts extends AutoCloseable {
   }
 
   /** Returns the published ports that other programs use. Thread-safe; does not block. */
-  default Set<PortKey> busy() {
+  default Set<PortRange> busy() {
     return Set.of();
   }
 

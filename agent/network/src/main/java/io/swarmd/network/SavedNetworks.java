@@ -108,8 +108,8 @@ final class SavedNetworks {
     });
     state.ports().values().forEach(port -> message.addChangesBuilder().setPort(port));
     state.shares().forEach((port, nodes) -> nodes.forEach((nodeId, tasks) -> message.addChangesBuilder().setShare(
-        IngressShare.newBuilder().setProtocol(port.protocol()).setPublishedPort(port.number()).setNodeId(nodeId)
-            .setTasks(tasks))));
+        IngressShare.newBuilder().setProtocol(port.protocol()).setPublishedPort(port.first()).setLastPort(port.lastPortField())
+            .setNodeId(nodeId).setTasks(tasks))));
     if (!hasSecrets(state.proxy())) {
       state.proxy().config().ifPresent(config -> message.addChangesBuilder().setDoor(config));
       state.proxy().routes().values().forEach(route -> message.addChangesBuilder().setRoute(route));

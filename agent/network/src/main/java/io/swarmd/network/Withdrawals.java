@@ -141,7 +141,7 @@ final class Withdrawals {
     boolean inNetworks = task.getNetworksList().stream()
         .flatMap(attachment -> state.members(attachment.getNetwork().getId()).endpoints().values().stream())
         .anyMatch(endpoint -> endpoint.getServing() && endpoint.getServiceId().equals(serviceId));
-    boolean behindPorts = new LocalTask(task, open.outside(), false).ingressPorts()
+    boolean behindPorts = new LocalTask(task, open.outside(), false).ingressPorts(state)
         .anyMatch(port -> !state.shares().getOrDefault(port, Map.of()).isEmpty());
     return inNetworks || behindPorts;
   }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +55,20 @@ class BoundServersTest {
     assertThat(rulesAfter(Map.of(3000, hostName))).isOne();
     assertThat(rulesAfter(Map.of(3000, hostName, 3001, hostName))).isEqualTo(2);
     assertThat(namespace.listTable("ip", BoundServers.TABLE)).containsSubsequence("172.18.0.3", "10.0.1.5");
+  }
+
+  @Test
+  void aRangeGetsOneRule() {
+    Task.Builder task = Task.newBuilder().setId("ftp");
+    NetworkAttachment.Builder attachment = task.addNetworksBuilder().addAddresses("10.0.1.5/24");
+    attachment.getNetworkBuilder().setId("front").getDriverStateBuilder().setName("overlay");
+    IntStream.range(5000, 6000)
+        .forEach(port -> task.getEndpointBuilder().addPortsBuilder().setPublishedPort(port).setTargetPort(port));
+    OutsideLink outside = new OutsideLink("docker_gwbridge", List.of(address("172.18.0.3")));
+    OpenTask open = new OpenTask(task.build(), namespace, outside, Optional.empty());
+    new BoundServers(environment.newLoop("ranges"), _ -> Optional.of(open)).watch("ftp");
+
+    assertThat(rulesAfter(Map.of(5001, Set.of(address("10.0.1.5")), 5002, Set.of(address("10.0.1.5"))))).isOne();
   }
 
   @ParameterizedTest

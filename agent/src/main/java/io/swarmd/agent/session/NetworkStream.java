@@ -37,7 +37,7 @@ final class NetworkStream {
 
   private void watch(DispatcherClient client, StreamObserver<NetworksMessage> messages) {
     parts = NetworksMessage.newBuilder();
-    client.watchNetworks(WatchNetworksRequest.newBuilder().setKnownVersion(version).build(), messages);
+    client.watchNetworks(WatchNetworksRequest.newBuilder().setKnownVersion(version).setKnowsPortRanges(true).build(), messages);
   }
 
   private void received(NetworksMessage message) {

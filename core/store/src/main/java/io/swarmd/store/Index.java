@@ -38,6 +38,7 @@ import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -89,7 +90,9 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
   /** By the services that have to be ready before it starts. Keys are made by {@link #nameKey}. */
   public static final Index<Service> SERVICE_BY_START_ORDER = new Index<>(Table.SERVICE, "start order",
       s -> keys(StartOrder.of(s.getSpec().getAnnotations()), other -> nameKey(other.name(s.getSpec().getAnnotations()))));
-  /** By the ports that it asks for or was given, of any protocol. Keys are made by {@link #portKeys}. */
+  private static final int PORTS_PER_KEY = 32;
+
+  /** By the ports that it asks for or was given, of any protocol, and their neighbors: see {@link #portKey}. */
   public static final Index<Service> SERVICE_BY_PORT = new Index<>(Table.SERVICE, "port", Index::ports);
   public static final Index<Service> SERVICE_BY_STACK = new Index<>(Table.SERVICE, "stack",
       s -> unlessEmpty(Stack.of(s.getSpec().getAnnotations())));
@@ -196,7 +199,18 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
 
   /** The keys of published ports in {@link #SERVICE_BY_PORT}. */
   public static List<String> portKeys(List<PortConfig> ports) {
-    return ports.stream().map(PortConfig::getPublishedPort).filter(port -> port != 0).distinct().map(String::valueOf).toList();
+    BitSet blocks = new BitSet();
+    ports.stream().filter(port -> port.getPublishedPort() != 0).forEach(port -> blocks.set(portBlock(port.getPublishedPort())));
+    return blocks.stream().mapToObj(Integer::toString).toList();
+  }
+
+  /** Neighboring ports share a key, so that a range needs few. */
+  public static String portKey(int port) {
+    return Integer.toString(portBlock(port));
+  }
+
+  private static int portBlock(int port) {
+    return (port & 0xFFFF) / PORTS_PER_KEY;
   }
 
   private static List<String> ports(Service service) {

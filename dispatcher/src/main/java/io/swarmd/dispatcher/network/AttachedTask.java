@@ -5,18 +5,16 @@ import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.NetworkAttachment;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.PortConfig;
-import io.swarmd.api.PortConfig.PublishMode;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.IngressPort;
 import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.api.v1.NetworkEndpoint.Standby;
-import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.node.NetworkCarrier;
-import io.swarmd.model.port.HostAddresses;
+import io.swarmd.model.port.PublishedRange;
 import io.swarmd.model.reason.RunningMessage;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.service.Stack;
@@ -87,12 +85,7 @@ record AttachedTask(
    * @param service its labels may limit ports to some addresses
    */
   static List<IngressPort> ingress(List<PortConfig> ports, Annotations service) {
-    return ports.stream()
-        .filter(port -> port.getPublishMode() == PublishMode.INGRESS && port.getPublishedPort() != 0)
-        .map(port -> IngressPort.newBuilder().setProtocol(port.getProtocol()).setPublishedPort(port.getPublishedPort())
-            .setTargetPort(port.getTargetPort())
-            .addAllHostAddresses(HostAddresses.of(service, port).stream().map(IpAddress::toString).toList()).build())
-        .toList();
+    return PublishedRange.of(ports, service).stream().filter(PublishedRange::isIngress).map(PublishedRange::toItem).toList();
   }
 
   /** Docker Engines publish a port on all addresses, so they do not get those that are limited to some. */

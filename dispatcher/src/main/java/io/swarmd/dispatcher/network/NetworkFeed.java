@@ -6,6 +6,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.NetworksMessage;
+import io.swarmd.api.v1.WatchNetworksRequest;
 import io.swarmd.dispatcher.stream.OpenStream;
 import io.swarmd.dispatcher.stream.Outlet;
 import io.swarmd.dispatcher.stream.Refusal;
@@ -61,20 +62,21 @@ public final class NetworkFeed {
   /**
    * Opens the stream of a node and ends its earlier one. The first messages are complete, later ones contain changes.
    *
-   * @param knownVersion the version that the node last received from any manager; it never receives an older one. Zero if the
+   * @param request has the version that the node last received from any manager; it never receives an older one. Zero if the
    *     node has just started: its settings from before may be of any version, so it receives the latest one.
    */
-  public OpenStream watch(String nodeId, long knownVersion, Outlet<NetworksMessage> outlet) {
+  public OpenStream watch(String nodeId, WatchNetworksRequest request, Outlet<NetworksMessage> outlet) {
+    long knownVersion = request.getKnownVersion();
     StreamHandle handle = new StreamHandle(loop);
     loop.execute(() -> {
       if (ended || knownVersion > 0 && knownVersion <= latest().version()) {
-        begin(nodeId, outlet, handle);
+        begin(nodeId, request, outlet, handle);
       } else {
         // This manager is behind the node, or the cluster was restored from a backup. In that case even the latest state is
         // older.
         store.readBarrier().whenComplete((reached, failure) -> loop.execute(() -> {
           if (failure == null) {
-            begin(nodeId, outlet, handle);
+            begin(nodeId, request, outlet, handle);
           } else {
             outlet.fail(new Refusal(Refusal.Reason.BEHIND));
           }
@@ -111,14 +113,15 @@ public final class NetworkFeed {
     return updater;
   }
 
-  private void begin(String nodeId, Outlet<NetworksMessage> outlet, StreamHandle handle) {
+  private void begin(String nodeId, WatchNetworksRequest request, Outlet<NetworksMessage> outlet, StreamHandle handle) {
     if (ended) {
       outlet.complete();
     } else if (!handle.isCancelled()) {
       // A node that was upgraded has started again. It knows no version then, so the state here has its new description.
       boolean older = store.view().get(Table.NODE, nodeId).filter(node -> Release.THIRD.isUnknownTo(node.getDescription()))
           .isPresent();
-      NodeStream stream = new NodeStream(nodeId, older, outlet, latest(), limits, environment, loop);
+      NodeStream stream =
+          new NodeStream(nodeId, older, request.getKnowsPortRanges(), outlet, latest(), limits, environment, loop);
       Optional.ofNullable(streams.put(nodeId, stream)).ifPresent(NodeStream::end);
       handle.bind(stream::flush, () -> {
         streams.remove(nodeId, stream);

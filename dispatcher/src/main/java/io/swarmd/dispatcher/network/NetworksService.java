@@ -51,7 +51,7 @@ public final class NetworksService implements BindableService, NetworksGrpc.Asyn
   @Override
   public void watchNetworks(WatchNetworksRequest request, StreamObserver<NetworksMessage> responses) {
     String nodeId = Caller.current().nodeId();
-    GrpcOutlet.open(responses, encoding, outlet -> feed.watch(nodeId, request.getKnownVersion(), outlet));
+    GrpcOutlet.open(responses, encoding, outlet -> feed.watch(nodeId, request, outlet));
   }
 
   /**

@@ -25,6 +25,7 @@ final class NodeStream {
   private final NetworkLimits limits;
   private final SendSchedule pace;
   private final boolean ignoresHostAddresses;
+  private final boolean knowsPortRanges;
   private Set<Topic> followed = Set.of();
   /** The last change that was sent or is in {@link #unsent}. */
   private long number;
@@ -37,8 +38,9 @@ final class NodeStream {
   private boolean urgent;
 
   /** @param ignoresHostAddresses whether the node's release would open a port on all addresses, whatever its service says */
-  NodeStream(String nodeId, boolean ignoresHostAddresses, Outlet<NetworksMessage> outlet, TopicUpdater topicUpdater,
-      NetworkLimits limits, Environment environment, EventLoop loop) {
+  NodeStream(String nodeId, boolean ignoresHostAddresses, boolean knowsPortRanges, Outlet<NetworksMessage> outlet,
+      TopicUpdater topicUpdater, NetworkLimits limits, Environment environment, EventLoop loop) {
+    this.knowsPortRanges = knowsPortRanges;
     this.ignoresHostAddresses = ignoresHostAddresses;
     this.nodeId = nodeId;
     this.outlet = outlet;
@@ -97,6 +99,9 @@ final class NodeStream {
     Set<Topic> topics = topicUpdater.topics().of(nodeId);
     complete |= !followed.stream().allMatch(topic -> topic.canResumeAfter(number));
     unsent = TopicDiff.changes(complete ? Set.of() : followed, number, topics);
+    if (!knowsPortRanges) {
+      unsent = unsent.stream().flatMap(SinglePorts::of).toList();
+    }
     if (ignoresHostAddresses) {
       unsent = unsent.stream().map(change -> change.getPort().getHostAddressesCount() > 0 ? Removals.of(change) : change)
           .toList();

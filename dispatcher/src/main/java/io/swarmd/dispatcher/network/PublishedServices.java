@@ -10,6 +10,7 @@ import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.NetworkService;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.rollout.ServingVersion;
+import io.swarmd.model.service.Stack;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -105,7 +106,8 @@ final class PublishedServices {
     private static NetworkService.Builder item(
         Map<String, NetworkService.Builder> items, Service service, String networkId) {
       return items.computeIfAbsent(networkId, id -> NetworkService.newBuilder().setServiceId(service.getId())
-          .setNetworkId(id).setName(service.getSpec().getAnnotations().getName()));
+          .setNetworkId(id).setName(service.getSpec().getAnnotations().getName())
+          .setStack(Stack.of(service.getSpec().getAnnotations())));
     }
 
     private static String withoutPrefix(String address) {

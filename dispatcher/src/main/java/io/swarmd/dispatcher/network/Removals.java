@@ -1,6 +1,5 @@
 package io.swarmd.dispatcher.network;
 
-import io.swarmd.api.PortConfig;
 import io.swarmd.api.v1.CarriedNetwork;
 import io.swarmd.api.v1.DoorCertificate;
 import io.swarmd.api.v1.DoorConfig;
@@ -11,6 +10,7 @@ import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.api.v1.NetworkService;
+import io.swarmd.model.port.PortRange;
 
 /** Changes that remove an item. They contain only its ids, and therefore also serve as its key. */
 final class Removals {
@@ -37,19 +37,14 @@ final class Removals {
         .setService(NetworkService.newBuilder().setNetworkId(networkId).setServiceId(serviceId)).build();
   }
 
-  static NetworkChange port(PortConfig.Protocol protocol, int published) {
-    return REMOVED.toBuilder()
-        .setPort(IngressPort.newBuilder().setProtocol(protocol).setPublishedPort(published)).build();
+  static NetworkChange port(PortRange ports) {
+    return REMOVED.toBuilder().setPort(IngressPort.newBuilder().setProtocol(ports.protocol()).setPublishedPort(ports.first())
+        .setLastPort(ports.lastPortField())).build();
   }
 
-  /** @param port the removal of the port for which the node has no more tasks */
-  static NetworkChange share(NetworkChange port, String nodeId) {
-    return share(port.getPort().getProtocol(), port.getPort().getPublishedPort(), nodeId);
-  }
-
-  private static NetworkChange share(PortConfig.Protocol protocol, int published, String nodeId) {
-    return REMOVED.toBuilder().setShare(IngressShare.newBuilder()
-        .setProtocol(protocol).setPublishedPort(published).setNodeId(nodeId)).build();
+  static NetworkChange share(PortRange ports, String nodeId) {
+    return REMOVED.toBuilder().setShare(IngressShare.newBuilder().setProtocol(ports.protocol()).setPublishedPort(ports.first())
+        .setLastPort(ports.lastPortField()).setNodeId(nodeId)).build();
   }
 
   /** The removal of the item in a change. */
@@ -59,9 +54,8 @@ final class Removals {
       case NETWORK -> network(change.getNetwork().getNetworkId());
       case ENDPOINT -> endpoint(change.getEndpoint().getNetworkId(), change.getEndpoint().getTaskId());
       case SERVICE -> service(change.getService().getNetworkId(), change.getService().getServiceId());
-      case PORT -> port(change.getPort().getProtocol(), change.getPort().getPublishedPort());
-      case SHARE -> share(
-          change.getShare().getProtocol(), change.getShare().getPublishedPort(), change.getShare().getNodeId());
+      case PORT -> port(PortRange.of(change.getPort()));
+      case SHARE -> share(PortRange.of(change.getShare()), change.getShare().getNodeId());
       case DOOR -> REMOVED.toBuilder().setDoor(DoorConfig.getDefaultInstance()).build();
       case ROUTE -> REMOVED.toBuilder().setRoute(DoorRoute.newBuilder().setName(change.getRoute().getName())).build();
       case CERTIFICATE ->

@@ -184,7 +184,7 @@ class NetworkFeedFaultsTest {
     private void open(String nodeId) {
       long known = Optional.ofNullable(readers.get(nodeId)).map(reader -> reader.items().version()).orElse(0L);
       RecordingOutlet<NetworksMessage> outlet = new RecordingOutlet<>();
-      readers.put(nodeId, new Reader(outlet, feed.watch(nodeId, known, outlet), new ReceivedItems()));
+      readers.put(nodeId, new Reader(outlet, feed.watch(nodeId, NetworkSamples.request(known), outlet), new ReceivedItems()));
     }
 
     private void close(String nodeId) {

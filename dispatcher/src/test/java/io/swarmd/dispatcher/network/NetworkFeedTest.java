@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.swarmd.api.Config;
+import io.swarmd.api.Endpoint;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.NodeStatus;
@@ -21,18 +22,21 @@ import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.api.v1.Rollout;
 import io.swarmd.api.v1.TaskGate;
+import io.swarmd.api.v1.WatchNetworksRequest;
 import io.swarmd.dispatcher.RecordingOutlet;
 import io.swarmd.dispatcher.assignment.PaceLimits;
 import io.swarmd.dispatcher.stream.OpenStream;
 import io.swarmd.dispatcher.stream.Refusal;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.node.NetworkLabels;
+import io.swarmd.model.port.PortRange;
 import io.swarmd.store.Store;
 import io.swarmd.store.Subscription;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.StoreFixture;
 import io.swarmd.testtools.ObjectGraph;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Random;
@@ -70,7 +74,7 @@ class NetworkFeedTest {
 
   private RecordingOutlet<NetworksMessage> watch(String nodeId, long known) {
     RecordingOutlet<NetworksMessage> outlet = new RecordingOutlet<>();
-    stream = feed.watch(nodeId, known, outlet);
+    stream = feed.watch(nodeId, NetworkSamples.request(known), outlet);
     environment.runDue();
     return outlet;
   }
@@ -140,7 +144,7 @@ class NetworkFeedTest {
     admin.getSpecBuilder().getAnnotationsBuilder().putLabels("swarmd.host-ip", "127.0.0.1");
     store.commit(admin.build());
     environment.runFor(Duration.ofSeconds(1));
-    assertThat(changes(outlet.take())).containsExactly(Removals.port(PortConfig.Protocol.TCP, 8080));
+    assertThat(changes(outlet.take())).containsExactly(Removals.port(new PortRange(PortConfig.Protocol.TCP, 8080)));
 
     old.getDescriptionBuilder().setKnowsTeams(true);
     store.commit(old.build());
@@ -179,7 +183,7 @@ class NetworkFeedTest {
     List<NetworksMessage> promotion = outlet.take();
     assertThat(promotion).hasSize(1);
     assertThat(traffic(changes(promotion))).containsExactlyInAnyOrder("a1 KEPT", "b2 serves", "port on b");
-    assertThat(changes(promotion)).contains(Removals.share(Removals.port(PortConfig.Protocol.TCP, 8080), "a"));
+    assertThat(changes(promotion)).contains(Removals.share(new PortRange(PortConfig.Protocol.TCP, 8080), "a"));
 
     store.commit(web(0, 0));
     assertThat(traffic(changes(outlet.take()))).containsExactlyInAnyOrder("a1 serves", "b2 KEPT", "port on a");
@@ -289,8 +293,62 @@ class NetworkFeedTest {
 
     store.commit(publishing(in("b1", "b", TaskState.SHUTDOWN), 8080));
     environment.runFor(Duration.ofSeconds(1));
-    NetworkChange port = Removals.port(PortConfig.Protocol.TCP, 8080);
-    assertThat(changes(outlet.take())).containsExactlyInAnyOrder(port, Removals.share(port, "b"));
+    PortRange port = new PortRange(PortConfig.Protocol.TCP, 8080);
+    assertThat(changes(outlet.take())).containsExactlyInAnyOrder(Removals.port(port), Removals.share(port, "b"));
+  }
+
+  private static Endpoint range(int first, int last) {
+    return Endpoint.newBuilder().addAllPorts(IntStream.rangeClosed(first, last)
+        .mapToObj(port -> PortConfig.newBuilder().setPublishedPort(port).setTargetPort(port).build()).toList()).build();
+  }
+
+  private void publishRange(String taskId, String nodeId, int first, int last) {
+    store.commit(service("web", List.of()).toBuilder().setEndpoint(range(first, last)).build(),
+        in(taskId, nodeId, TaskState.RUNNING).toBuilder().setEndpoint(range(first, last)).build());
+    environment.runFor(Duration.ofSeconds(1));
+  }
+
+  private static List<String> ports(List<NetworksMessage> messages) {
+    return ReceivedItems.after(messages).items().stream().filter(item -> item.hasPort() || item.hasShare())
+        .map(item -> item.hasPort() ? PortRange.of(item.getPort()).numbers() + ">" + item.getPort().getTargetPort()
+            : PortRange.of(item.getShare()).numbers() + " " + item.getShare().getNodeId()).toList();
+  }
+
+  @Test
+  void aRangeIsOneItemExceptWhileVersionsOverlap() {
+    RecordingOutlet<NetworksMessage> outlet = watch("c", 0);
+    publishRange("b1", "b", 10_000, 26_383);
+    List<NetworksMessage> received = new ArrayList<>(outlet.take());
+    assertThat(ports(received)).containsExactlyInAnyOrder("10000-26383>10000", "10000-26383 b");
+
+    publishRange("a1", "a", 20_000, 29_999);
+    received.addAll(outlet.take());
+    assertThat(ports(received)).containsExactlyInAnyOrder("10000-19999>10000", "10000-19999 b",
+        "20000-26383>20000", "20000-26383 a", "20000-26383 b", "26384-29999>26384", "26384-29999 a");
+
+    store.commit(in("b1", "b", TaskState.SHUTDOWN));
+    environment.runFor(Duration.ofSeconds(1));
+    received.addAll(outlet.take());
+    assertThat(ports(received)).containsExactlyInAnyOrder("20000-29999>20000", "20000-29999 a");
+  }
+
+  @Test
+  void anOlderNodeGetsEachPortOfARange() {
+    RecordingOutlet<NetworksMessage> outlet = new RecordingOutlet<>();
+    feed.watch("c", WatchNetworksRequest.getDefaultInstance(), outlet);
+    publishRange("b1", "b", 100, 199);
+    publishRange("b1", "b", 150, 169);
+
+    assertThat(ports(outlet.take())).hasSize(40).contains("150>150", "150 b", "169>169", "169 b");
+  }
+
+  @Test
+  void aServiceComesWithItsStack() {
+    Service.Builder db = service("db", List.of("net")).toBuilder();
+    db.getSpecBuilder().getAnnotationsBuilder().putLabels("com.docker.stack.namespace", "live");
+    store.commit(db.build());
+
+    assertThat(changes(watch("a", 0).take())).anyMatch(change -> change.getService().getStack().equals("live"));
   }
 
   @Test
@@ -503,7 +561,7 @@ class NetworkFeedTest {
     store.commit(NetworkSamples.withTunnel(node("a", NodeStatus.State.UNKNOWN), SITE),
         NetworkSamples.withTunnel(node("b", NodeStatus.State.DOWN), SITE));
     RecordingOutlet<NetworksMessage> atNextManager = new RecordingOutlet<>();
-    new NetworkFeed(environment, follower, NetworkLimits.standard()).watch("a", 0, atNextManager);
+    new NetworkFeed(environment, follower, NetworkLimits.standard()).watch("a", NetworkSamples.request(0), atNextManager);
     environment.runDue();
     assertThat(ReceivedItems.after(atNextManager.take()).items()).filteredOn(item -> item.getNode().hasTunnel()).hasSize(2);
   }

@@ -15,6 +15,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.TunnelAdmission;
 import io.swarmd.api.v1.TunnelReport;
+import io.swarmd.api.v1.WatchNetworksRequest;
 import io.swarmd.dispatcher.Samples;
 import io.swarmd.model.node.NetworkLabels;
 import java.util.List;
@@ -101,5 +102,9 @@ final class NetworkSamples {
       service.getEndpointBuilder().addPorts(port(port));
     }
     return service.build();
+  }
+
+  static WatchNetworksRequest request(long knownVersion) {
+    return WatchNetworksRequest.newBuilder().setKnownVersion(knownVersion).setKnowsPortRanges(true).build();
   }
 }

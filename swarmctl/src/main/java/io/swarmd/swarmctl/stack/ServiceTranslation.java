@@ -37,6 +37,8 @@ import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.network.FixedAddresses;
 import io.swarmd.model.port.HostAddresses;
+import io.swarmd.model.port.PortLimits;
+import io.swarmd.model.port.PublishedRange;
 import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.service.Stack;
@@ -194,8 +196,7 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
       spec.getAnnotationsBuilder().putLabels(FixedAddresses.LABEL, given.getOrDefault(FixedAddresses.LABEL, fixed));
     }
     RouteLabel.of(project, service, problems).ifPresent(routes -> spec.getAnnotationsBuilder().putLabels(Route.LABEL, routes));
-    List<String> addresses = ports().stream().filter(ServiceTranslation::isOnOneAddress).map(ServiceTranslation::shortForm)
-        .toList();
+    List<String> addresses = hostAddresses();
     if (!addresses.isEmpty()) {
       spec.getAnnotationsBuilder().putLabels(HostAddresses.LABEL, String.join(",", Stream.concat(
           Stream.ofNullable(given.get(HostAddresses.LABEL)), addresses.stream()).toList()));
@@ -239,6 +240,19 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
 
   private static boolean isOnOneAddress(Port port) {
     return port.hostIp().filter(address -> !address.isEmpty() && !address.equals("0.0.0.0") && !address.equals("::")).isPresent();
+  }
+
+  /** Few ports are listed one by one, which nodes before 0.8 understand too. */
+  private List<String> hostAddresses() {
+    List<Port> bound = ports().stream().filter(ServiceTranslation::isOnOneAddress).toList();
+    if (bound.size() <= PortLimits.MAX_HOST_PORTS) {
+      return bound.stream().map(ServiceTranslation::shortForm).toList();
+    }
+    Map<String, List<PortConfig>> byAddress = bound.stream().filter(port -> !isOnRange(port)).collect(Collectors.groupingBy(
+        port -> port.hostIp().orElseThrow(), TreeMap::new, Collectors.mapping(ServiceTranslation::config, Collectors.toList())));
+    return byAddress.entrySet().stream().flatMap(address ->
+        PublishedRange.of(address.getValue(), Annotations.getDefaultInstance()).stream()
+            .map(range -> HostAddresses.part(address.getKey(), range))).toList();
   }
 
   private static String shortForm(Port port) {
@@ -518,6 +532,17 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
     return service.networking().networkMode().filter("host"::equals).isEmpty() || port.mode().equals("host");
   }
 
+  private static boolean isOnRange(Port port) {
+    return port.published().orElse("").contains("-");
+  }
+
+  private static PortConfig config(Port port) {
+    return PortConfig.newBuilder().setTargetPort(port.target())
+        .setPublishedPort(port.published().filter(text -> !text.isEmpty()).map(Integer::parseInt).orElse(0))
+        .setProtocol(PortConfig.Protocol.valueOf(port.protocol().toUpperCase(Locale.ROOT)))
+        .setPublishMode(PortConfig.PublishMode.valueOf(port.mode().toUpperCase(Locale.ROOT))).build();
+  }
+
   private EndpointSpec endpoint() {
     EndpointSpec.Builder endpoint = EndpointSpec.newBuilder();
     service.deploy().endpointMode().ifPresent(word ->
@@ -528,15 +553,12 @@ record ServiceTranslation(Project project, Service service, List<Problem> proble
       if (!isPublished(port)) {
         continue;
       }
-      if (port.published().orElse("").contains("-")) {
+      if (isOnRange(port)) {
         reject("publishes one port on a range, which does not work on a cluster: specify a single port", "ports",
             Integer.toString(at));
         continue;
       }
-      ports.add(PortConfig.newBuilder().setTargetPort(port.target())
-          .setPublishedPort(port.published().filter(text -> !text.isEmpty()).map(Integer::parseInt).orElse(0))
-          .setProtocol(PortConfig.Protocol.valueOf(port.protocol().toUpperCase(Locale.ROOT)))
-          .setPublishMode(PortConfig.PublishMode.valueOf(port.mode().toUpperCase(Locale.ROOT))).build());
+      ports.add(config(port));
     }
     return endpoint.addAllPorts(ports.stream().distinct().sorted(Comparator.comparing(PortConfig::getPublishedPort)).toList())
         .build();

@@ -1,6 +1,8 @@
 package io.swarmd.swarmctl.task;
 
+import io.swarmd.api.Annotations;
 import io.swarmd.api.PortConfig;
+import io.swarmd.model.port.PublishedRange;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -11,7 +13,8 @@ public final class PortText {
   private PortText() {}
 
   public static String published(List<PortConfig> ports) {
-    return ports.stream().map(port -> "*:" + plain(port)).collect(Collectors.joining(","));
+    return PublishedRange.of(ports, Annotations.getDefaultInstance()).stream()
+        .map(range -> "*:" + range.ports().numbers() + "->" + range.targets()).collect(Collectors.joining(","));
   }
 
   /** Formats a port without its address. */

@@ -7,6 +7,8 @@ import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.port.PortRange;
+import io.swarmd.model.port.UnavailablePorts;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.route.RouteChecks;
 import io.swarmd.store.StoreView;
@@ -48,7 +50,7 @@ final class PublishedPortCheck {
   }
 
   private static boolean isBusy(Node node, int port) {
-    return List.of(label(node, NetworkLabels.PORTS_BUSY).split(",", -1)).contains(port + "/tcp");
+    return UnavailablePorts.reportedBy(node).contains(new PortRange(PortConfig.Protocol.TCP, port));
   }
 
   private static String label(Node node, String name) {

@@ -10,6 +10,7 @@ import io.swarmd.gossip.Peer;
 import io.swarmd.gossip.ServiceRecord;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
+import io.swarmd.model.port.PublishedRange;
 import io.swarmd.network.kernel.MacAddress;
 import io.swarmd.network.state.ClusterNetworks;
 import io.swarmd.network.state.Differences;
@@ -123,8 +124,8 @@ final class Announcements {
           service.map(NetworkService::getName).orElse(""),
           service.map(NetworkService::getServiceId).orElse(""),
           service.flatMap(Rows::virtualIp),
-          task.getIngressPortsList().stream().map(port ->
-              new IngressPort("", port.getProtocol(), port.getTargetPort(), port.getPublishedPort())).toList(),
+          task.getIngressPortsList().stream().map(PublishedRange::of).flatMap(PublishedRange::singles)
+              .map(port -> new IngressPort("", port.ports().protocol(), port.target(), port.ports().first())).toList(),
           service.map(NetworkService::getAliasesList).<List<String>>map(List::copyOf).orElse(List.of()),
           names.stream().skip(1).toList(), false);
     }

@@ -2,6 +2,7 @@ package io.swarmd.swarmd.gossip;
 
 import io.swarmd.api.Node;
 import io.swarmd.api.v1.NetworksMessage;
+import io.swarmd.api.v1.WatchNetworksRequest;
 import io.swarmd.ca.ClusterObject;
 import io.swarmd.dispatcher.network.NetworkFeed;
 import io.swarmd.dispatcher.stream.OpenStream;
@@ -158,7 +159,8 @@ public final class EngineGossip implements AutoCloseable {
   }
 
   private OpenStream watch(Gossip gossip) {
-    return feed.watch(NetworkFeed.ENGINES, 0, new NetworksOutlet(gossip));
+    return feed.watch(NetworkFeed.ENGINES, WatchNetworksRequest.newBuilder().setKnowsPortRanges(true).build(),
+        new NetworksOutlet(gossip));
   }
 
   /** Receives the networks with Engines from this manager's feed. */

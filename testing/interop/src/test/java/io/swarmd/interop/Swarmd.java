@@ -146,6 +146,10 @@ public final class Swarmd implements AutoCloseable {
     return new Swarm(channel);
   }
 
+  public long anonymousBytes() throws IOException {
+    return daemon.anonymousBytes();
+  }
+
   public boolean isAlive() {
     return daemon.isAlive();
   }

@@ -1,7 +1,7 @@
 package io.swarmd.network.kernel;
 
 import io.swarmd.model.address.IpAddress;
-import io.swarmd.model.port.PortNumber;
+import io.swarmd.model.port.PortRange;
 import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.ServerSocketChannel;
@@ -169,9 +169,9 @@ public interface NetworkNamespace extends AutoCloseable {
    * Resets datagram flows to ports of this machine, so that the current rules apply to them. The kernel keeps the target of a
    * flow while its sender makes no pause, even if there was no rule for it at the start.
    *
-   * @param validTargets the valid targets by port; flows to one of them are kept
+   * @param validTargets the valid targets by ranges that do not overlap; flows to one of them are kept
    */
-  void redirectDatagrams(Map<PortNumber, Set<IpAddress>> validTargets);
+  void redirectDatagrams(Map<PortRange, Set<IpAddress>> validTargets);
 
   /** Writes a setting in /proc/sys/net, such as {@code ipv4/ip_forward}. */
   void set(String setting, String value);

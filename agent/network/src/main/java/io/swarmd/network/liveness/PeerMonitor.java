@@ -5,9 +5,9 @@ import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Timer;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.node.PathFault;
+import io.swarmd.model.port.PortRange;
 import io.swarmd.network.liveness.FailureDetector.Status;
 import io.swarmd.network.state.ClusterNetworks;
-import io.swarmd.network.state.PortKey;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -99,7 +99,7 @@ public final class PeerMonitor {
    *
    * @param ownPorts the published ports that have a serving task on this node
    */
-  public ClusterNetworks view(Set<PortKey> ownPorts) {
+  public ClusterNetworks view(Set<PortRange> ownPorts) {
     return view.of(state, verdict, ownPorts);
   }
 

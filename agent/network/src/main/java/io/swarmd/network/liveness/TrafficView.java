@@ -5,11 +5,11 @@ import io.swarmd.api.v1.CarriedNetwork;
 import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.model.network.NetworkTraits;
+import io.swarmd.model.port.PortRange;
 import io.swarmd.network.liveness.Verdict.Health;
 import io.swarmd.network.overlay.Beacons;
 import io.swarmd.network.state.ClusterNetworks;
 import io.swarmd.network.state.NetworkMembers;
-import io.swarmd.network.state.PortKey;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -30,7 +30,7 @@ final class TrafficView {
   private final String nodeId;
   private ClusterNetworks state = ClusterNetworks.NOTHING;
   private Verdict verdict = Verdict.NONE;
-  private Set<PortKey> servedHere = Set.of();
+  private Set<PortRange> servedHere = Set.of();
   private ClusterNetworks view = ClusterNetworks.NOTHING;
 
   TrafficView(String nodeId) {
@@ -38,7 +38,7 @@ final class TrafficView {
   }
 
   /** @param ownPorts the published ports that have a serving task on this node */
-  ClusterNetworks of(ClusterNetworks latest, Verdict latestVerdict, Set<PortKey> ownPorts) {
+  ClusterNetworks of(ClusterNetworks latest, Verdict latestVerdict, Set<PortRange> ownPorts) {
     ClusterNetworks before = state;
     state = latest;
     boolean sameHealth = latestVerdict.equals(verdict) && latest.nodes().equals(before.nodes());
@@ -49,7 +49,7 @@ final class TrafficView {
     servedHere = ownPorts;
     Map<String, NetworkNode> nodes = new HashMap<>(state.nodes());
     nodes.replaceAll((id, node) -> !node.getReady() && isUsable(id) ? node.toBuilder().setReady(true).build() : node);
-    Map<PortKey, Map<String, Integer>> shares = new HashMap<>(state.shares());
+    Map<PortRange, Map<String, Integer>> shares = new HashMap<>(state.shares());
     shares.replaceAll(this::healthiestShares);
     Map<String, NetworkMembers> networks = new HashMap<>(state.networks());
     networks.replaceAll((id, members) -> {
@@ -72,14 +72,14 @@ final class TrafficView {
     return node.getReady() || (node.getSilent() && (id.equals(nodeId) || verdict.answers(id)));
   }
 
-  private Health shareHealth(String node, PortKey port) {
+  private Health shareHealth(String node, PortRange port) {
     if (node.equals(nodeId)) {
       return servedHere.contains(port) ? Health.GOOD : Health.DEAD;
     }
     return verdict.health(node, verdict.ingressEncrypted(), Beacons.ofPort(port));
   }
 
-  private Map<String, Integer> healthiestShares(PortKey port, Map<String, Integer> shares) {
+  private Map<String, Integer> healthiestShares(PortRange port, Map<String, Integer> shares) {
     Map<String, Health> health = shares.keySet().stream().filter(this::isUsable)
         .collect(Collectors.toMap(node -> node, node -> shareHealth(node, port)));
     Health best = health.values().stream().min(Comparator.naturalOrder()).orElse(Health.GOOD);
@@ -88,14 +88,14 @@ final class TrafficView {
   }
 
   /** Published ports call the tasks of Docker Engines directly, so those follow their node's share. */
-  private NetworkMembers withEngineTasksOf(Map<PortKey, Map<String, Integer>> shares, NetworkMembers ingress) {
+  private NetworkMembers withEngineTasksOf(Map<PortRange, Map<String, Integer>> shares, NetworkMembers ingress) {
     List<NetworkEndpoint> avoided = ingress.endpoints().values().stream().filter(task -> task.getIngressPortsList().stream()
-        .map(port -> new PortKey(port.getProtocol(), port.getPublishedPort()))
+        .map(PortRange::of)
         .anyMatch(port -> hasShare(state.shares(), port, task) && !hasShare(shares, port, task))).toList();
     return changed(ingress, avoided, List.of(), Set.of());
   }
 
-  private static boolean hasShare(Map<PortKey, Map<String, Integer>> shares, PortKey port, NetworkEndpoint task) {
+  private static boolean hasShare(Map<PortRange, Map<String, Integer>> shares, PortRange port, NetworkEndpoint task) {
     return shares.getOrDefault(port, Map.of()).containsKey(task.getNodeId());
   }
 

@@ -6,7 +6,9 @@ import io.swarmd.network.LocalTask;
 import io.swarmd.network.rules.Chain;
 import io.swarmd.network.rules.RuleTable;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -17,10 +19,13 @@ import java.util.stream.Stream;
  * depend on no other program's firewall.
  *
  * @param policies of the container runtime's bridges, by interface
+ * @param denials what the machine's firewall denies, from {@link UfwRules}
  */
-record BoundaryRules(Family family, Gateways gateways, Map<String, BridgePolicy> policies, Collection<LocalTask> tasks) {
+record BoundaryRules(Family family, Gateways gateways, Map<String, BridgePolicy> policies, Collection<LocalTask> tasks,
+    List<String> denials) {
 
   private static final String UNPUBLISHED = "unpublished";
+  private static final String DENIED = "denied";
   private static final String CLAMP = "clamp";
   private static final Subnet UNIQUE_LOCAL = Subnet.parse("fc00::/7").orElseThrow();
 
@@ -28,6 +33,7 @@ record BoundaryRules(Family family, Gateways gateways, Map<String, BridgePolicy>
     return new RuleTable(family.table(), MeshRules.TABLE, Map.of(), Map.of(
         "c_forwarding", Chain.at("type filter hook forward priority -10", forwarding()),
         CLAMP, Chain.of(clamping()),
+        DENIED, new Chain(Optional.empty(), denials),
         UNPUBLISHED, Chain.of("tcp flags & (syn | ack) == syn reject with tcp reset", "drop"),
         "c_overlapping", Chain.at("type nat hook postrouting priority 91", overlapping()),
         // After the rules of the Engine and of administrators, which may choose another source address.
@@ -41,6 +47,9 @@ record BoundaryRules(Family family, Gateways gateways, Map<String, BridgePolicy>
   private String[] forwarding() {
     Stream<String> own = Stream.of(
         "tcp flags & (syn | rst) == syn jump " + CLAMP,
+        // The node that a client calls decides, not the one that it forwards to.
+        "ct state new ct status dnat iifname != \"%s\" oifname %s jump %s"
+            .formatted(Mesh.INGRESS_LINK, MeshRules.links(gateways), DENIED),
         "ct status dnat accept",
         "oifname \"%s\" goto %s".formatted(Mesh.INGRESS_LINK, UNPUBLISHED),
         "ct state established,related accept",

@@ -5,6 +5,7 @@ import io.swarmd.api.Task;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
 import io.swarmd.model.network.NetworkTraits;
+import io.swarmd.model.port.PublishedRange;
 import io.swarmd.network.OutsideLink;
 import io.swarmd.network.kernel.Kernel;
 import io.swarmd.network.kernel.KernelObject;
@@ -49,7 +50,7 @@ final class ContainerGateway {
    */
   static boolean isNeededBy(Task task, OutsideLink link) {
     return !link.gateway().isEmpty() && link.addresses().stream().allMatch(IpAddress::isIpv4)
-        && (isOutbound(task) || task.getEndpoint().getPortsList().stream().anyMatch(Publication::isIngress));
+        && (isOutbound(task) || PublishedRange.of(task).stream().anyMatch(PublishedRange::isIngress));
   }
 
   /** Other containers get no outbound IPv6, which would bypass a firewall that limits only their IPv4. */

@@ -5,9 +5,9 @@ import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
+import io.swarmd.model.port.PortRange;
 import io.swarmd.network.overlay.EngineAddresses;
 import io.swarmd.network.state.ClusterNetworks;
-import io.swarmd.network.state.PortKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The tasks on Docker Engines that serve published ports. Connections go directly to the task's address and the published port,
@@ -22,10 +23,10 @@ import java.util.Set;
  *
  * @param addresses of all these tasks, including those that take no new connections
  */
-record EngineTasks(Map<PortKey, List<Target>> byPort, Set<IpAddress> addresses) {
+record EngineTasks(Map<PortRange, List<IpAddress>> byPort, Set<IpAddress> addresses) {
 
   static EngineTasks of(ClusterNetworks state) {
-    Map<PortKey, List<Target>> byPort = new HashMap<>();
+    Map<PortRange, List<IpAddress>> byPort = new HashMap<>();
     Set<IpAddress> addresses = new HashSet<>();
     if (state.nodes().values().stream().anyMatch(NetworkNode::getEngine)) {
       state.networks().values().forEach(members -> members.endpoints().values().stream()
@@ -34,8 +35,7 @@ record EngineTasks(Map<PortKey, List<Target>> byPort, Set<IpAddress> addresses) 
           .forEach(task -> address(task).ifPresent(address -> {
             addresses.add(address);
             task.getIngressPortsList().stream().filter(port -> task.getServing() && isOwner(state, task, port))
-                .forEach(port -> byPort.computeIfAbsent(key(port), any -> new ArrayList<>())
-                    .add(new Target(address, port.getPublishedPort(), 1)));
+                .forEach(port -> byPort.computeIfAbsent(PortRange.of(port), any -> new ArrayList<>()).add(address));
           })));
     }
     return new EngineTasks(byPort, addresses);
@@ -53,15 +53,9 @@ record EngineTasks(Map<PortKey, List<Target>> byPort, Set<IpAddress> addresses) 
 
   /** Returns whether the port still belongs to the task's service. It may have moved to another service. */
   private static boolean isOwner(ClusterNetworks state, NetworkEndpoint task, IngressPort port) {
-    return Optional.ofNullable(state.ports().get(key(port)))
-        .filter(published -> published.getServiceId().equals(task.getServiceId())).isPresent();
-  }
-
-  private static PortKey key(IngressPort port) {
-    return new PortKey(port.getProtocol(), port.getPublishedPort());
-  }
-
-  List<Target> targets(PortKey port) {
-    return byPort.getOrDefault(port, List.of());
+    PortRange range = PortRange.of(port);
+    Stream<IngressPort> published = range.isSingle() ? Stream.ofNullable(state.ports().get(range))
+        : state.ports().values().stream().filter(other -> PortRange.of(other).overlaps(range));
+    return published.map(IngressPort::getServiceId).distinct().toList().equals(List.of(task.getServiceId()));
   }
 }

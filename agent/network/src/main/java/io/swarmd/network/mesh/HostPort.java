@@ -1,7 +1,7 @@
 package io.swarmd.network.mesh;
 
 import io.swarmd.api.PortConfig;
-import io.swarmd.network.state.PortKey;
+import io.swarmd.model.port.PortRange;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param gateway the bridge of the task
  * @param target the task's addresses, one per address family
  */
-record HostPort(String taskId, PortKey key, int targetPort, ListenAddresses listenAddresses, String gateway,
+record HostPort(String taskId, PortRange key, int targetPort, ListenAddresses listenAddresses, String gateway,
     List<Target> target) {
 
   private static final String PREFIX = "host";
@@ -20,7 +20,7 @@ record HostPort(String taskId, PortKey key, int targetPort, ListenAddresses list
 
   /** Returns the name of the port's chain. From it, the next daemon learns which port a task has. */
   String chain() {
-    return chain(key.protocol(), taskId, targetPort) + key.number();
+    return chain(key.protocol(), taskId, targetPort) + key.first();
   }
 
   private static String chain(PortConfig.Protocol protocol, String taskId, int targetPort) {
@@ -28,9 +28,9 @@ record HostPort(String taskId, PortKey key, int targetPort, ListenAddresses list
   }
 
   /** Returns the port that a chain publishes, or empty for other chains. */
-  static Optional<PortKey> keyIn(String chain) {
+  static Optional<PortRange> keyIn(String chain) {
     String[] words = chain.split("_");
-    return words.length == WORDS && words[0].equals(PREFIX) ? Optional.of(new PortKey(
+    return words.length == WORDS && words[0].equals(PREFIX) ? Optional.of(new PortRange(
         PortConfig.Protocol.valueOf(words[1].toUpperCase(Locale.ROOT)), Integer.parseInt(words[WORDS - 1]))) : Optional.empty();
   }
 

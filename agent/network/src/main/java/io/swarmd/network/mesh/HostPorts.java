@@ -4,13 +4,12 @@ import io.swarmd.api.PortConfig;
 import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
 import io.swarmd.model.address.IpAddress;
+import io.swarmd.model.port.PortRange;
 import io.swarmd.network.OutsideLink;
-import io.swarmd.network.state.PortKey;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -38,7 +37,7 @@ final class HostPorts {
    *     changes its publish mode
    * @throws IllegalStateException when a port is in use. The message names the port, and no port stays published
    */
-  PortStatus open(Task task, OutsideLink outside, Predicate<PortKey> shared) {
+  PortStatus open(Task task, OutsideLink outside, Predicate<PortRange> shared) {
     List<HostPort> opened = byTask.get(task.getId());
     if (opened == null) {
       opened = new ArrayList<>();
@@ -50,18 +49,19 @@ final class HostPorts {
     PortStatus.Builder status = PortStatus.newBuilder();
     List<PortConfig> wanted = wanted(task);
     for (int at = 0; at < wanted.size(); at++) {
-      status.addPorts(wanted.get(at).toBuilder().setPublishedPort(opened.get(at).key().number()));
+      status.addPorts(wanted.get(at).toBuilder().setPublishedPort(opened.get(at).key().first()));
     }
     return status.build();
   }
 
   /** Returns the fixed port numbers that a task publishes in host mode. */
-  static Set<PortKey> numbers(Task task) {
-    return wanted(task).stream().filter(port -> port.getPublishedPort() != 0).map(Publication::key).collect(Collectors.toSet());
+  static Set<PortRange> numbers(Task task) {
+    return wanted(task).stream().filter(port -> port.getPublishedPort() != 0)
+        .map(port -> new PortRange(port.getProtocol(), port.getPublishedPort())).collect(Collectors.toSet());
   }
 
   /** Returns the addresses of the task that publishes the port in host mode, or an empty set. */
-  Set<IpAddress> targetsOf(PortKey port) {
+  Set<IpAddress> targetsOf(PortRange port) {
     return Stream.ofNullable(all().get(port)).flatMap(own -> own.target().stream()).map(Target::address)
         .collect(Collectors.toSet());
   }
@@ -72,15 +72,14 @@ final class HostPorts {
   }
 
   private HostPort open(
-      PortConfig port, Task task, OutsideLink outside, Predicate<PortKey> shared, List<HostPort> before) {
-    PortKey key = new PortKey(port.getProtocol(), number(port, task.getId()));
-    if (key.number() == 0) {
-      key = new PortKey(port.getProtocol(), reservedPorts.reserveAny(port.getProtocol()));
+      PortConfig port, Task task, OutsideLink outside, Predicate<PortRange> shared, List<HostPort> before) {
+    PortRange key = new PortRange(port.getProtocol(), number(port, task.getId()));
+    if (key.first() == 0) {
+      key = new PortRange(port.getProtocol(), reservedPorts.reserveAny(port.getProtocol()));
     } else if (all().containsKey(key) || !(shared.test(key) ? reservedPorts.reserve(key)
         : reservedPorts.reserveExclusively(key))) {
       before.stream().map(HostPort::key).filter(shared.negate()).forEach(reservedPorts::release);
-      throw new IllegalStateException("port " + key.number() + "/" + key.protocol().name().toLowerCase(Locale.ROOT)
-          + " is already in use on this node");
+      throw new IllegalStateException("port " + key + " is already in use on this node");
     }
     ListenAddresses listenAddresses = ListenAddresses.of(task.getServiceAnnotations(), port);
     return new HostPort(task.getId(), key, port.getTargetPort(), listenAddresses, outside.gateway(),
@@ -101,13 +100,13 @@ final class HostPorts {
   }
 
   /** Returns the ports of one task, including those that an earlier daemon published. */
-  Set<PortKey> keys(String taskId) {
+  Set<PortRange> keys(String taskId) {
     return Stream.concat(byTask.getOrDefault(taskId, List.of()).stream().map(HostPort::key),
         earlierChains.stream().filter(chain -> HostPort.isOf(chain, taskId)).flatMap(chain -> HostPort.keyIn(chain).stream()))
         .collect(Collectors.toSet());
   }
 
-  Map<PortKey, HostPort> all() {
+  Map<PortRange, HostPort> all() {
     return byTask.values().stream().flatMap(List::stream).collect(Collectors.toMap(HostPort::key, port -> port));
   }
 

@@ -1,35 +1,42 @@
 package io.swarmd.network.mesh;
 
 import io.swarmd.agent.network.BridgePolicy;
+import io.swarmd.agent.system.ProgramOutput;
 import io.swarmd.api.Node;
 import io.swarmd.api.PortConfig.Protocol;
 import io.swarmd.api.PortStatus;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.model.address.IpAddress;
-import io.swarmd.model.port.PortNumber;
+import io.swarmd.model.port.PortRange;
+import io.swarmd.model.port.UnavailablePorts;
 import io.swarmd.network.LocalTask;
 import io.swarmd.network.OutsideLink;
 import io.swarmd.network.PublishedPorts;
 import io.swarmd.network.kernel.Kernel;
+import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.rules.RuleTable;
 import io.swarmd.network.state.ClusterNetworks;
-import io.swarmd.network.state.PortKey;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Publishes ports by writing packet rules and routes to this node's kernel. The rules are computed by the pure classes of this
@@ -39,12 +46,15 @@ public final class Mesh implements PublishedPorts {
 
   static final String INGRESS_LINK = "swarmd-ingress";
 
+  private static final Logger log = LoggerFactory.getLogger(Mesh.class);
+
   private final ReservedPorts reservedPorts;
   private final HostPorts hostPorts;
   private final RuleWriter rules;
   private final MeshRouting routing;
   private final ReachedTasks reached;
   private final DatagramFlows senders;
+  private final UfwDenials denials;
   /** Containers that are about to start and that publish ports in host mode. */
   private final Map<String, Task> starting = new HashMap<>();
   /** The runtime's bridges. They stay after their last task, because the next container runs before its bridge is known. */
@@ -58,11 +68,17 @@ public final class Mesh implements PublishedPorts {
   private record Last(ClusterNetworks state, Node node, Collection<LocalTask> tasks) {}
 
   public Mesh(Kernel kernel) {
+    this(kernel, ProgramOutput::of);
+  }
+
+  /** @param commandRunner runs iptables on the node, and returns its output if it succeeds */
+  Mesh(Kernel kernel, Function<List<String>, Optional<String>> commandRunner) {
     NetworkNamespace node = kernel.own();
+    this.denials = new UfwDenials(commandRunner);
     this.reservedPorts = new ReservedPorts(node, new LoopbackProxy(node, Executors.newVirtualThreadPerTaskExecutor())::serve);
     this.rules = new RuleWriter(node);
     this.hostPorts = new HostPorts(reservedPorts, rules.earlier());
-    this.routing = new MeshRouting(node);
+    this.routing = new MeshRouting(node, commandRunner);
     this.reached = new ReachedTasks(node);
     this.senders = new DatagramFlows(node);
   }
@@ -102,7 +118,7 @@ public final class Mesh implements PublishedPorts {
   @Override
   public void close(String taskId) {
     locked(() -> {
-      Set<PortKey> closed = new HashSet<>(hostPorts.keys(taskId));
+      Set<PortRange> closed = new HashSet<>(hostPorts.keys(taskId));
       Stream.ofNullable(starting.remove(taskId)).map(HostPorts::numbers).forEach(closed::addAll);
       hostPorts.close(taskId);
       writeHostPorts(closed);
@@ -110,7 +126,7 @@ public final class Mesh implements PublishedPorts {
     });
   }
 
-  private void writeHostPorts(Set<PortKey> changed) {
+  private void writeHostPorts(Set<PortRange> changed) {
     if (changed.isEmpty()) {
       return;
     }
@@ -122,7 +138,7 @@ public final class Mesh implements PublishedPorts {
     }
   }
 
-  private Map<PortKey, RuleTable> hostPorts(Family family) {
+  private Map<PortRange, RuleTable> hostPorts(Family family) {
     return hostPorts.all().entrySet().stream()
         .collect(Collectors.toMap(Map.Entry::getKey, port -> PortRules.hostMode(family, port.getValue())));
   }
@@ -137,14 +153,14 @@ public final class Mesh implements PublishedPorts {
   }
 
   @Override
-  public void retryUnanswered(Map<PortKey, Set<String>> avoided) {
+  public void retryUnanswered(Map<PortRange, Set<String>> avoided) {
     Set<String> nodeIds = avoided.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
-    Set<Integer> ports = avoided.keySet().stream().map(PortKey::number).collect(Collectors.toSet());
+    NavigableSet<PortRange> ports = new TreeSet<>(avoided.keySet());
     locked(() -> {
       Set<IpAddress> addresses = new HashSet<>(EngineTasks.addressesOn(nodeIds, last.state));
       topology.stream().flatMap(known -> known.peers().stream()).filter(peer -> nodeIds.contains(peer.nodeId()))
           .forEach(peer -> Stream.of(Family.values()).map(peer::address).forEach(addresses::add));
-      reached.node.forgetUnanswered(addresses, ports::contains);
+      reached.node.forgetUnanswered(addresses, port -> new PortRange(Protocol.TCP, port).findIn(ports).isPresent());
       return null;
     });
   }
@@ -165,7 +181,21 @@ public final class Mesh implements PublishedPorts {
       restored.addAll(applied.missing());
       write();
       senders.compare();
-      return routing.repairFirewall().thenApply(more -> Stream.concat(restored.stream(), more.stream()).toList());
+      return routing.repairFirewall().thenCombine(denials.refresh().thenAccept(this::writeDenials),
+          (more, _) -> Stream.concat(restored.stream(), more.stream()).toList());
+    });
+  }
+
+  private void writeDenials(boolean haveChanged) {
+    locked(() -> {
+      if (haveChanged && topology.isPresent()) {
+        try {
+          write();
+        } catch (KernelException failure) {
+          log.warn("cannot apply the rules of ufw to published ports: {}", failure.getMessage());
+        }
+      }
+      return null;
     });
   }
 
@@ -180,14 +210,14 @@ public final class Mesh implements PublishedPorts {
   }
 
   @Override
-  public Set<PortKey> busy() {
+  public Set<PortRange> busy() {
     return reservedPorts.unavailable();
   }
 
   @Override
   public void retryBusy() {
     locked(() -> {
-      if (busy().stream().anyMatch(reservedPorts::reserve)) {
+      if (reservedPorts.hasFreedPort()) {
         write();
       }
       return null;
@@ -206,29 +236,40 @@ public final class Mesh implements PublishedPorts {
       topology = Optional.of(now);
     }
     Publication publication = publication(now.peers());
-    Map<PortKey, HostPort> alone = hostPorts.all();
-    Set<PortKey> published = publication.ports();
+    Map<PortRange, HostPort> alone = hostPorts.all();
+    Set<PortRange> published = publication.ports();
+    Set<PortRange> containers = containerPorts();
     // Done once for both address families, so that a port reserved for one is not released for the other.
-    Set<PortKey> free = reservedPorts.reserveOnly(without(containerPorts(), published), alone.keySet());
+    reservedPorts.reserveOnly(without(containers, published), alone.keySet(), UnavailablePorts.tunnelPort(last.node));
+    NavigableSet<PortRange> ofOthers = new TreeSet<>(containers);
+    ofOthers.addAll(reservedPorts.unavailable());
+    ofOthers.addAll(alone.keySet());
+    List<PortRange> ranges = published.stream().filter(range -> !range.isSingle()).toList();
     List<IpAddress> nodes = last.state.nodes().values().stream()
         .flatMap(other -> Stream.concat(Stream.of(other.getDataAddress()), other.getAddressesList().stream()))
         .flatMap(address -> IpAddress.parse(address).stream()).toList();
-    Map<PortKey, PortTargets> byIpv4 = publication.targets(Family.IPV4, published);
-    Map<PortKey, Set<IpAddress>> validTargets = new HashMap<>();
+    Map<PortRange, PortTargets> byIpv4 = publication.targets(Family.IPV4, published);
+    Map<PortRange, Set<IpAddress>> validTargets = new HashMap<>();
     for (Family family : Family.values()) {
-      Map<PortKey, RuleTable> ports = new HashMap<>(hostPorts(family));
+      Map<PortRange, RuleTable> ports = new HashMap<>(hostPorts(family));
       publication.targets(family, published).forEach((key, targets) -> {
-        boolean isOpen = free.contains(key) && !alone.containsKey(key);
-        boolean answered = !byIpv4.get(key).all().isEmpty();
-        ports.merge(key, isOpen ? PortRules.ingress(family, key, targets, answered, publication.listenAddresses(key))
-            : PortRules.forwarded(family, key, targets), (one, other) -> one.with(List.of(other)));
-        if (free.contains(key)) {
-          Set<IpAddress> all = validTargets.computeIfAbsent(key, port -> new HashSet<>(hostPorts.targetsOf(port)));
+        NavigableSet<PortRange> skipped = key.partsIn(ofOthers);
+        ListenAddresses addresses = publication.listenAddresses(key);
+        if (!key.isSingle()) {
+          ports.put(key, PortRules.range(family, key, targets, addresses, skipped));
+        } else if (skipped.isEmpty()) {
+          ports.put(key, PortRules.ingress(family, key, targets, !byIpv4.get(key).all().isEmpty(), addresses));
+        } else {
+          ports.merge(key, PortRules.forwarded(family, key, targets), (one, other) -> one.with(List.of(other)));
+        }
+        for (PortRange open : openParts(key, skipped, alone.keySet())) {
+          Set<IpAddress> all = validTargets.computeIfAbsent(open, port -> new HashSet<>(hostPorts.targetsOf(port)));
           targets.all().forEach(target -> all.add(target.address()));
         }
       });
       RuleTable common = new MeshRules(family, gateways, now.peers(), nodes).common()
-          .with(List.of(new BoundaryRules(family, gateways, bridges, last.tasks).table()));
+          .with(List.of(PortRules.rangeDispatch(family, ranges),
+              new BoundaryRules(family, gateways, bridges, last.tasks, denials.rules(family)).table()));
       rules.write(new PublishedTable(family, common, ports));
     }
     alone.keySet().forEach(key -> validTargets.putIfAbsent(key, hostPorts.targetsOf(key)));
@@ -236,18 +277,24 @@ public final class Mesh implements PublishedPorts {
     senders.redirect(validTargets);
   }
 
+  /** Returns the parts of a range that lead to tasks on this node: all but the ports of other programs. */
+  private static List<PortRange> openParts(PortRange range, Set<PortRange> skipped, Set<PortRange> ofProcesses) {
+    return PortRange.split(Stream.concat(Stream.of(range), skipped.stream()).toList()).stream()
+        .filter(part -> !skipped.contains(part) || ofProcesses.contains(part)).toList();
+  }
+
   private Publication publication(Set<IngressPeer> peers) {
     return new Publication(last.node.getId(), last.state, last.tasks, peers, EngineTasks.of(last.state));
   }
 
   /** Returns the ports that containers publish in host mode, or are about to. */
-  private Set<PortKey> containerPorts() {
-    Set<PortKey> ports = Stream.concat(starting.values().stream(), last.tasks.stream().map(LocalTask::task))
+  private Set<PortRange> containerPorts() {
+    Set<PortRange> ports = Stream.concat(starting.values().stream(), last.tasks.stream().map(LocalTask::task))
         .flatMap(task -> HostPorts.numbers(task).stream()).collect(Collectors.toSet());
     return without(hostPorts.all().keySet(), ports);
   }
 
-  private static Set<PortKey> without(Set<PortKey> some, Set<PortKey> all) {
+  private static Set<PortRange> without(Set<PortRange> some, Set<PortRange> all) {
     return all.stream().filter(port -> !some.contains(port)).collect(Collectors.toSet());
   }
 
@@ -267,6 +314,7 @@ public final class Mesh implements PublishedPorts {
   public void close() {
     locked(() -> {
       reservedPorts.close();
+      topology = Optional.empty();
       return null;
     });
   }
@@ -312,27 +360,33 @@ public final class Mesh implements PublishedPorts {
   private static final class DatagramFlows {
 
     private final NetworkNamespace node;
-    private Map<PortKey, Set<IpAddress>> redirected = Map.of();
+    private Map<PortRange, Set<IpAddress>> redirected = Map.of();
 
     DatagramFlows(NetworkNamespace node) {
       this.node = node;
     }
 
     /** @param validTargets all target addresses by port */
-    void redirect(Map<PortKey, Set<IpAddress>> validTargets) {
-      Map<PortKey, Set<IpAddress>> changed = new HashMap<>(validTargets);
-      changed.entrySet().removeAll(redirected.entrySet());
-      redirected.keySet().stream().filter(port -> !validTargets.containsKey(port)).forEach(port -> changed.put(port, Set.of()));
+    void redirect(Map<PortRange, Set<IpAddress>> validTargets) {
+      NavigableSet<PortRange> before = new TreeSet<>(redirected.keySet());
+      NavigableSet<PortRange> now = new TreeSet<>(validTargets.keySet());
+      Map<PortRange, Set<IpAddress>> changed = new HashMap<>();
+      for (PortRange piece : PortRange.split(Stream.concat(before.stream(), now.stream()).toList())) {
+        Optional<Set<IpAddress>> targets = piece.findIn(now).map(validTargets::get);
+        if (!targets.equals(piece.findIn(before).map(redirected::get))) {
+          changed.put(piece, targets.orElse(Set.of()));
+        }
+      }
       redirectOnly(changed);
       redirected = Map.copyOf(validTargets);
     }
 
     /** Redirects the flows of these ports only. Used alone while only host-mode ports are known. */
-    void redirectOnly(Map<PortKey, Set<IpAddress>> validTargets) {
-      Map<PortNumber, Set<IpAddress>> ports = new HashMap<>();
+    void redirectOnly(Map<PortRange, Set<IpAddress>> validTargets) {
+      Map<PortRange, Set<IpAddress>> ports = new HashMap<>();
       validTargets.forEach((port, addresses) -> {
         if (port.protocol() != Protocol.TCP) {
-          ports.put(new PortNumber(port.protocol(), port.number()), Set.copyOf(addresses));
+          ports.put(port, Set.copyOf(addresses));
         }
       });
       if (!ports.isEmpty()) {

@@ -1,6 +1,5 @@
 package io.swarmd.network.mesh;
 
-import io.swarmd.agent.system.ProgramOutput;
 import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.model.address.Subnet;
 import io.swarmd.network.kernel.KernelException;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -41,9 +41,9 @@ final class MeshRouting {
   private final DockerTable dockerTable;
   private Set<String> hairpinPorts = Set.of();
 
-  MeshRouting(NetworkNamespace node) {
+  MeshRouting(NetworkNamespace node, Function<List<String>, Optional<String>> commandRunner) {
     this.node = node;
-    this.firewall = new ForwardChain(ProgramOutput::of);
+    this.firewall = new ForwardChain(commandRunner);
     this.dockerTable = new DockerTable();
   }
 

@@ -40,7 +40,7 @@ record MeshRules(Family family, Gateways gateways, Collection<IngressPeer> peers
 
   /** Returns the table without any ports. */
   RuleTable common() {
-    return PortRules.none(family).with(List.of(new RuleTable(family.table(), TABLE, Map.of(), baseChains())));
+    return PortRules.rangeDispatch(family, List.of()).with(List.of(new RuleTable(family.table(), TABLE, Map.of(), baseChains())));
   }
 
   private Map<String, Chain> baseChains() {
@@ -54,15 +54,17 @@ record MeshRules(Family family, Gateways gateways, Collection<IngressPeer> peers
         "c_mark", Chain.at("type filter hook prerouting priority -150", marking()),
         "c_arriving", Chain.at("type nat hook prerouting priority -110", arriving()),
         "c_own", Chain.at("type nat hook output priority -110",
-            loopback + "fib daddr type local " + KEY + PortRules.PUBLISHED),
+            loopback + "fib daddr type local " + KEY + PortRules.PUBLISHED,
+            loopback + "fib daddr type local goto " + PortRules.PUBLISHED_RANGES),
         "c_leaving", Chain.at("type nat hook postrouting priority 90", leaving()));
   }
 
   /** Packets from outside to a loopback address must not be forwarded. */
   private String[] arriving() {
-    return Stream.of(Stream.of(FROM_PEERS + KEY + PortRules.HERE),
+    String fromClients = "iifname != \"" + Mesh.INGRESS_LINK + "\" fib daddr type local ";
+    return Stream.of(Stream.of(FROM_PEERS + KEY + PortRules.HERE, FROM_PEERS + "goto " + PortRules.HERE_RANGES),
             family == Family.IPV4 ? Stream.of("ip daddr 127.0.0.0/8 return") : Stream.<String>of(),
-            Stream.of("iifname != \"" + Mesh.INGRESS_LINK + "\" fib daddr type local " + KEY + PortRules.PUBLISHED))
+            Stream.of(fromClients + KEY + PortRules.PUBLISHED, fromClients + "goto " + PortRules.PUBLISHED_RANGES))
         .flatMap(Function.identity()).toArray(String[]::new);
   }
 

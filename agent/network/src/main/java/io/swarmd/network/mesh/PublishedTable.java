@@ -1,11 +1,8 @@
 package io.swarmd.network.mesh;
 
+import io.swarmd.model.port.PortRange;
 import io.swarmd.network.rules.RuleTable;
-import io.swarmd.network.state.PortKey;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * All packet rules of published ports, for one address family.
@@ -13,7 +10,7 @@ import java.util.stream.Collectors;
  * @param common the rules that all ports share
  * @param ports the rules of each port
  */
-record PublishedTable(Family family, RuleTable common, Map<PortKey, RuleTable> ports) {
+record PublishedTable(Family family, RuleTable common, Map<PortRange, RuleTable> ports) {
 
   PublishedTable {
     ports = Map.copyOf(ports);
@@ -23,13 +20,16 @@ record PublishedTable(Family family, RuleTable common, Map<PortKey, RuleTable> p
     return common.with(ports.values());
   }
 
-  /** Returns the nftables commands that turn an earlier state into this one. Their length depends only on what changed. */
+  /**
+   * Returns the nftables commands that turn an earlier state into this one. Their length depends only on what changed. They
+   * declare all new chains together, because nft needs half a MiB for each declaration of the table.
+   */
   String changeFrom(PublishedTable before) {
-    Set<PortKey> keys = new HashSet<>(before.ports.keySet());
-    keys.addAll(ports.keySet());
-    RuleTable none = PortRules.none(family);
-    return common.changeFrom(before.common) + keys.stream()
-        .map(key -> ports.getOrDefault(key, none).changeFrom(before.ports.getOrDefault(key, none)))
-        .collect(Collectors.joining());
+    return changedSince(before).changeFrom(before.changedSince(this));
+  }
+
+  private RuleTable changedSince(PublishedTable other) {
+    return common.with(ports.entrySet().stream().filter(port -> !port.getValue().equals(other.ports.get(port.getKey())))
+        .map(Map.Entry::getValue).toList());
   }
 }

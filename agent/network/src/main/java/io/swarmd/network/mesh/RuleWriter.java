@@ -1,10 +1,10 @@
 package io.swarmd.network.mesh;
 
+import io.swarmd.model.port.PortRange;
 import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.rules.Listing;
 import io.swarmd.network.rules.RuleTable;
-import io.swarmd.network.state.PortKey;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -50,8 +50,8 @@ final class RuleWriter {
     }
   }
 
-  private Map<PortKey, RuleTable> earlierPorts(Family family) {
-    Map<PortKey, RuleTable> ports = new HashMap<>();
+  private Map<PortRange, RuleTable> earlierPorts(Family family) {
+    Map<PortRange, RuleTable> ports = new HashMap<>();
     earlier.forEach(chain -> HostPort.keyIn(chain).ifPresent(key -> ports.put(key, PortRules.earlier(family, key, chain))));
     return ports;
   }
@@ -73,10 +73,10 @@ final class RuleWriter {
    * Changes host-mode ports in the table of an earlier daemon, and withdraws those without new rules. If the kernel refuses,
    * because the table differs from what is expected, the change waits until the table is replaced.
    */
-  void change(Set<PortKey> keys, Family family, Map<PortKey, RuleTable> given) {
+  void change(Set<PortRange> keys, Family family, Map<PortRange, RuleTable> given) {
     PublishedTable before = written.get(family);
     if (before != null) {
-      Map<PortKey, RuleTable> ports = new HashMap<>(before.ports());
+      Map<PortRange, RuleTable> ports = new HashMap<>(before.ports());
       ports.keySet().removeAll(keys);
       keys.stream().filter(given::containsKey).forEach(key -> ports.put(key, given.get(key)));
       try {

@@ -2,9 +2,9 @@ package io.swarmd.network.overlay;
 
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
+import io.swarmd.model.port.PortRange;
 import io.swarmd.network.kernel.KernelObject;
 import io.swarmd.network.kernel.LinkAddress;
-import io.swarmd.network.state.PortKey;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -25,8 +25,9 @@ public final class Beacons {
     return IpAddress.ofIpv4(BLOCK.base().ipv4Bits() | (taskId.hashCode() & HOST_MASK));
   }
 
-  public static IpAddress ofPort(PortKey port) {
-    return BLOCK.base().plus(((long) port.protocol().getNumber() << Short.SIZE) + port.number());
+  /** A range has only the beacon of its first port. */
+  public static IpAddress ofPort(PortRange port) {
+    return BLOCK.base().plus(((long) port.protocol().getNumber() << Short.SIZE) + port.first());
   }
 
   static boolean contains(IpAddress address) {

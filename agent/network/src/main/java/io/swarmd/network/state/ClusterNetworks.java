@@ -11,6 +11,7 @@ import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.api.v1.NetworkService;
 import io.swarmd.api.v1.NetworksMessage;
 import io.swarmd.model.network.NetworkTraits;
+import io.swarmd.model.port.PortRange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,7 +25,7 @@ import java.util.Set;
  *
  * @param nodes by id
  * @param networks by id
- * @param ports the ports published on every node
+ * @param ports the ports published on every node, in ranges that do not overlap
  * @param shares the number of tasks behind a port, by node id
  * @param gossipKeys the keys for gossip with Docker Engines; empty on nodes that take no part in it
  */
@@ -32,8 +33,8 @@ public record ClusterNetworks(
     long version,
     Map<String, NetworkNode> nodes,
     Map<String, NetworkMembers> networks,
-    Map<PortKey, IngressPort> ports,
-    Map<PortKey, Map<String, Integer>> shares,
+    Map<PortRange, IngressPort> ports,
+    Map<PortRange, Map<String, Integer>> shares,
     List<EncryptionKey> gossipKeys,
     ProxyTable proxy) {
 
@@ -90,9 +91,9 @@ public record ClusterNetworks(
     private final Map<String, NetworkMembers> untouched;
     private final Map<String, MutableMembers> touched = new HashMap<>();
     private final List<NetworkChange> ofProxy = new ArrayList<>();
-    private final Map<PortKey, IngressPort> ports;
-    private final Map<PortKey, Map<String, Integer>> sharesBefore;
-    private final Map<PortKey, Map<String, Integer>> touchedShares = new HashMap<>();
+    private final Map<PortRange, IngressPort> ports;
+    private final Map<PortRange, Map<String, Integer>> sharesBefore;
+    private final Map<PortRange, Map<String, Integer>> touchedShares = new HashMap<>();
 
     Changes(ClusterNetworks before) {
       nodes = new HashMap<>(before.nodes);
@@ -117,8 +118,7 @@ public record ClusterNetworks(
             change.getEndpoint().getTaskId(), change.getEndpoint(), removed);
         case SERVICE -> put(open(change.getService().getNetworkId()).services,
             change.getService().getServiceId(), change.getService(), removed);
-        case PORT -> put(ports, new PortKey(change.getPort().getProtocol(), change.getPort().getPublishedPort()),
-            change.getPort(), removed);
+        case PORT -> put(ports, PortRange.of(change.getPort()), change.getPort(), removed);
         case SHARE -> put(shares(change.getShare()), change.getShare().getNodeId(), change.getShare().getTasks(), removed);
         case DOOR, ROUTE, CERTIFICATE -> ofProxy.add(change);
         case ITEM_NOT_SET -> { } // from a manager of a later version
@@ -139,12 +139,12 @@ public record ClusterNetworks(
     }
 
     private Map<String, Integer> shares(IngressShare share) {
-      return touchedShares.computeIfAbsent(new PortKey(share.getProtocol(), share.getPublishedPort()),
+      return touchedShares.computeIfAbsent(PortRange.of(share),
           key -> new HashMap<>(sharesBefore.getOrDefault(key, Map.of())));
     }
 
-    Map<PortKey, Map<String, Integer>> shares() {
-      Map<PortKey, Map<String, Integer>> all = new HashMap<>(sharesBefore);
+    Map<PortRange, Map<String, Integer>> shares() {
+      Map<PortRange, Map<String, Integer>> all = new HashMap<>(sharesBefore);
       touchedShares.forEach((key, nodes) -> put(all, key, Map.copyOf(nodes), nodes.isEmpty()));
       return all;
     }

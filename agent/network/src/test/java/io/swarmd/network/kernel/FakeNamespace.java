@@ -1,7 +1,7 @@
 package io.swarmd.network.kernel;
 
 import io.swarmd.model.address.IpAddress;
-import io.swarmd.model.port.PortNumber;
+import io.swarmd.model.port.PortRange;
 import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.ServerSocketChannel;
@@ -297,7 +297,7 @@ public final class FakeNamespace implements NetworkNamespace {
   }
 
   @Override
-  public void redirectDatagrams(Map<PortNumber, Set<IpAddress>> answering) {}
+  public void redirectDatagrams(Map<PortRange, Set<IpAddress>> answering) {}
 
   public synchronized List<IpAddress> endedConnections() {
     return List.copyOf(ended);

@@ -7,11 +7,11 @@ import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.node.PathFault;
+import io.swarmd.model.port.PortRange;
 import io.swarmd.network.Cluster;
 import io.swarmd.network.liveness.ProbeTransport.Destination;
 import io.swarmd.network.overlay.Beacons;
 import io.swarmd.network.state.ClusterNetworks;
-import io.swarmd.network.state.PortKey;
 import io.swarmd.testtools.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,14 +30,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The view of node n1. Each of n1 to n3 has a task of a plain and of an encrypted service, and a share of one port. */
 class PeerMonitorTest {
 
-  private static final PortKey PORT = new PortKey(PortConfig.Protocol.TCP, 80);
+  private static final PortRange PORT = new PortRange(PortConfig.Protocol.TCP, 80);
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   /** Leaves time to write the rules within the 2 s that the manual promises. */
   private static final Duration DETECTION = Duration.ofMillis(1400);
 
   private final Cluster cluster = new Cluster().with(Cluster.ingress(9)).with(Cluster.network(7)).with(Cluster.encrypted(8));
-  private Set<PortKey> ownPorts = Set.of(PORT);
+  private Set<PortRange> ownPorts = Set.of(PORT);
   private SimulatedEnvironment environment;
   private SimulatedProbes network;
   private PeerMonitor monitor;

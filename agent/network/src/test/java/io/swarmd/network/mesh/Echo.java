@@ -28,9 +28,13 @@ final class Echo implements AutoCloseable {
   private final DatagramChannel datagrams;
 
   Echo(String name, NetworkNamespace namespace) {
+    this(name, namespace, PORT);
+  }
+
+  Echo(String name, NetworkNamespace namespace, int port) {
     this.name = name;
-    this.streams = namespace.listen(new InetSocketAddress("::", PORT));
-    this.datagrams = namespace.datagram(new InetSocketAddress("::", PORT));
+    this.streams = namespace.listen(new InetSocketAddress("::", port));
+    this.datagrams = namespace.datagram(new InetSocketAddress("::", port));
     Thread.startVirtualThread(this::accept);
     Thread.startVirtualThread(this::receive);
   }

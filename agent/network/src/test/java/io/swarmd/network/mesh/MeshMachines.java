@@ -4,6 +4,7 @@ import static io.swarmd.network.mesh.Samples.address;
 import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 
+import io.swarmd.agent.system.ProgramOutput;
 import io.swarmd.api.Network;
 import io.swarmd.api.NetworkAttachment;
 import io.swarmd.api.NetworkSpec;
@@ -26,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
@@ -70,7 +72,9 @@ abstract class MeshMachines {
 
   Machine node(int number) {
     Kernel kernel = lan.node(number);
-    Machine machine = new Machine(number, kernel, new Mesh(kernel), new GatewayBridge(kernel), new ArrayList<>());
+    Mesh mesh = new Mesh(kernel, command -> ProgramOutput.of(
+        Stream.concat(Stream.of("nsenter", "--net=" + kernel.own().path()), command.stream()).toList()));
+    Machine machine = new Machine(number, kernel, mesh, new GatewayBridge(kernel), new ArrayList<>());
     open.add(machine.mesh());
     return machine;
   }

@@ -5,16 +5,16 @@ import static io.swarmd.network.mesh.Samples.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.PortConfig.Protocol;
+import io.swarmd.model.port.PortRange;
 import io.swarmd.network.rules.RuleTable;
-import io.swarmd.network.state.PortKey;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class MeshRulesTest {
 
-  private static final PortKey WEB = new PortKey(Protocol.TCP, 8080);
-  private static final PortKey NAMES = new PortKey(Protocol.UDP, 53);
+  private static final PortRange WEB = new PortRange(Protocol.TCP, 8080);
+  private static final PortRange NAMES = new PortRange(Protocol.UDP, 53);
   private static final ListenAddresses EVERYWHERE = new ListenAddresses(Set.of());
 
   private static RuleTable common() {

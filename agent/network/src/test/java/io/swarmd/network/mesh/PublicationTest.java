@@ -14,10 +14,10 @@ import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.api.v1.NetworkEndpoint.Standby;
 import io.swarmd.api.v1.NetworksMessage;
+import io.swarmd.model.port.PortRange;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.network.LocalTask;
 import io.swarmd.network.state.ClusterNetworks;
-import io.swarmd.network.state.PortKey;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -25,9 +25,9 @@ import org.junit.jupiter.api.Test;
 
 class PublicationTest {
 
-  private static final PortKey WEB = new PortKey(PortConfig.Protocol.TCP, 8080);
+  private static final PortRange WEB = new PortRange(PortConfig.Protocol.TCP, 8080);
 
-  private static Map<PortKey, PortTargets> seenByFirst(ClusterNetworks state, Family family, LocalTask... tasks) {
+  private static Map<PortRange, PortTargets> seenByFirst(ClusterNetworks state, Family family, LocalTask... tasks) {
     Publication publication = new Publication(
         "n1", state, List.of(tasks), peers(1, 2, 3), EngineTasks.of(state));
     return publication.targets(family, publication.ports());
@@ -51,7 +51,7 @@ class PublicationTest {
 
   @Test
   void excludesStoppingTasksAndHostModePorts() {
-    Map<PortKey, PortTargets> targets = seenByFirst(networks(1, Map.of()), Family.IPV4,
+    Map<PortRange, PortTargets> targets = seenByFirst(networks(1, Map.of()), Family.IPV4,
         task("t1", false, PublishMode.INGRESS, 8080, "172.31.0.2"),
         task("t2", true, PublishMode.HOST, 9090, "172.31.0.3"));
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.PortConfig.PublishMode;
-import io.swarmd.network.state.PortKey;
+import io.swarmd.model.port.PortRange;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
@@ -27,7 +27,7 @@ class TrackedConnectionsTest extends MeshMachines {
 
     start(entry, "local", PublishMode.INGRESS, 8080);
     entry.apply(Samples.networks(2, Map.of(1, 1)));
-    entry.mesh().retryUnanswered(Map.of(new PortKey(PortConfig.Protocol.TCP, 8080), Set.of("n2")));
+    entry.mesh().retryUnanswered(Map.of(new PortRange(PortConfig.Protocol.TCP, 8080), Set.of("n2")));
     assertThat(response.join()).startsWith("local ");
   }
 

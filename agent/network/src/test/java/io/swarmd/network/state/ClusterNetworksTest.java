@@ -10,6 +10,7 @@ import io.swarmd.api.v1.NetworkChange;
 import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.api.v1.NetworksMessage;
+import io.swarmd.model.port.PortRange;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -76,7 +77,7 @@ class ClusterNetworksTest {
   @Test
   void sharesInAPortChangeOneByOne() {
     ClusterNetworks before = ClusterNetworks.NOTHING.after(message(true, share("n1", 2, false), share("n2", 1, false)));
-    PortKey port = new PortKey(PortConfig.Protocol.TCP, 80);
+    PortRange port = new PortRange(PortConfig.Protocol.TCP, 80);
 
     ClusterNetworks more = before.after(message(false, share("n2", 3, false)));
     assertThat(more.shares()).isEqualTo(Map.of(port, Map.of("n1", 2, "n2", 3)));

@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Message;
+import io.swarmd.api.Annotations;
 import io.swarmd.api.ConfigReference;
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.GenericResource;
@@ -15,6 +16,8 @@ import io.swarmd.api.PortConfig;
 import io.swarmd.api.SecretReference;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.files.Upload;
+import io.swarmd.model.port.PortLimits;
+import io.swarmd.model.port.PublishedRange;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.time.WireTime;
 import java.util.List;
@@ -118,6 +121,12 @@ public record SpecDifference(String field, String before, String after, boolean 
           SortedMap<String, Text> pair = of((Message) entry);
           put(fields, joined(word, pair.getOrDefault("key", Text.NONE).value), pair.getOrDefault("value", Text.NONE).value,
               false);
+        }
+      } else if (value instanceof List<?> ports && ports.size() > PortLimits.MAX_HOST_PORTS
+          && ports.getFirst() instanceof PortConfig) {
+        List<PortConfig> configs = ports.stream().map(PortConfig.class::cast).toList();
+        for (PublishedRange range : PublishedRange.of(configs, Annotations.getDefaultInstance())) {
+          put(fields, joined(word, range.targets().toString()), range.ports().numbers() + " " + word(range.mode().name()), true);
         }
       } else if (field.isRepeated() && field.getJavaType() == JavaType.MESSAGE) {
         for (Object part : (List<?>) value) {

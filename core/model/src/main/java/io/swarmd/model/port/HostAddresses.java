@@ -5,9 +5,13 @@ import io.swarmd.api.PortConfig;
 import io.swarmd.api.PortConfig.Protocol;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.address.IpAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -23,7 +27,7 @@ public final class HostAddresses {
   public static final String LABEL = "swarmd.host-ip";
 
   private static final Pattern PORT = Pattern.compile(
-      "(?:\\[([^]]+)]|([^:\\[]+)):([0-9]{0,5}):([0-9]{1,5})(?:/([a-zA-Z]+))?");
+      "(?:\\[([^]]+)]|([^:\\[]+)):([0-9]{0,5})(?:-([0-9]{1,5}))?:([0-9]{1,5})(?:-([0-9]{1,5}))?(?:/([a-zA-Z]+))?");
 
   /** An IPv6 address whose last two numbers look like ports. */
   private static final Pattern IPV6_AND_PORT = Pattern.compile("([0-9a-fA-F:]*:[0-9a-fA-F:]*)(:[0-9]{1,5}:[0-9]{1,5})");
@@ -36,16 +40,20 @@ public final class HostAddresses {
   private record Part(IpAddress address, Optional<PortSelector> port) {
 
     boolean names(PortConfig asked) {
-      return port.filter(chosen -> chosen.is(asked)).isPresent();
+      return port.isPresent() && port.get().is(asked);
     }
   }
 
-  /** @param published zero for whatever number the port is published at */
-  private record PortSelector(Protocol protocol, int published, int target) {
+  /**
+   * @param published zero for whatever number the port is published at
+   * @param size more than one for a range
+   */
+  private record PortSelector(Protocol protocol, int published, int target, int size) {
 
     boolean is(PortConfig port) {
-      return protocol == port.getProtocol() && target == port.getTargetPort()
-          && (published == 0 || published == port.getPublishedPort());
+      int offset = port.getTargetPort() - target;
+      return protocol == port.getProtocol() && offset >= 0 && offset < size
+          && (published == 0 || published + offset == port.getPublishedPort());
     }
   }
 
@@ -57,30 +65,74 @@ public final class HostAddresses {
    * @param service its name and labels, as a task has them too
    */
   public static List<IpAddress> of(Annotations service, PortConfig port) {
-    if (!service.containsLabels(LABEL)) {
-      return List.of();
-    }
+    return of(service).apply(port);
+  }
+
+  /** Like {@link #of(Annotations, PortConfig)}, but reads the label only once for all ports. */
+  public static Function<PortConfig, List<IpAddress>> of(Annotations service) {
     List<Part> parts = texts(service).flatMap(text -> part(text).stream()).toList();
-    List<Part> own = parts.stream().filter(part -> part.names(port)).toList();
-    return (own.isEmpty() ? parts.stream().filter(part -> part.port().isEmpty()) : own.stream())
-        .map(Part::address).distinct().sorted().toList();
+    List<IpAddress> general = addresses(parts.stream().filter(part -> part.port().isEmpty()).toList());
+    List<Part> specific = parts.stream().filter(part -> part.port().isPresent()).toList();
+    if (specific.isEmpty()) {
+      return _ -> general;
+    }
+    // The ports of a range share their result.
+    Map<List<Part>, List<IpAddress>> known = new HashMap<>(Map.of(List.of(), general));
+    return port -> known.computeIfAbsent(naming(port, specific), HostAddresses::addresses);
+  }
+
+  private static List<Part> naming(PortConfig port, List<Part> parts) {
+    List<Part> naming = new ArrayList<>(1);
+    for (Part part : parts) {
+      if (part.names(port)) {
+        naming.add(part);
+      }
+    }
+    return naming;
+  }
+
+  private static List<IpAddress> addresses(List<Part> parts) {
+    return parts.stream().map(Part::address).distinct().sorted().toList();
   }
 
   /** Whether any of these ports is bound to specific addresses. */
   public static boolean areSpecified(Annotations service, List<PortConfig> ports) {
-    return service.containsLabels(LABEL) && ports.stream().anyMatch(port -> !of(service, port).isEmpty());
+    return service.containsLabels(LABEL) && !ports.stream().map(of(service)).allMatch(List::isEmpty);
   }
 
   /** Whether the ports of a spec are bound to the same addresses as with these earlier annotations. */
   public static boolean same(ServiceSpec spec, Annotations earlier) {
-    return spec.getEndpoint().getPortsList().stream().allMatch(port -> of(spec.getAnnotations(), port).equals(of(earlier, port)));
+    if (hasSameLabel(spec.getAnnotations(), earlier)) {
+      return true;
+    }
+    Function<PortConfig, List<IpAddress>> now = of(spec.getAnnotations());
+    Function<PortConfig, List<IpAddress>> before = of(earlier);
+    return spec.getEndpoint().getPortsList().stream().allMatch(port -> now.apply(port).equals(before.apply(port)));
+  }
+
+  public static boolean hasSameLabel(Annotations one, Annotations other) {
+    return one.getLabelsOrDefault(LABEL, "").equals(other.getLabelsOrDefault(LABEL, ""));
+  }
+
+  static int partCount(Annotations service) {
+    return (int) texts(service).count();
+  }
+
+  /** Nodes before 0.8 ignore such a part, and would open its ports on all addresses. */
+  static boolean hasRanges(Annotations service) {
+    return texts(service).anyMatch(text -> text.contains("-"));
+  }
+
+  /** Returns the part of the label that binds these ports to an address. */
+  public static String part(String address, PublishedRange range) {
+    return (address.contains(":") ? "[" + address + "]" : address) + ":" + numbers(range)
+        + (range.ports().protocol() == Protocol.TCP ? "" : "/" + range.ports().protocolName());
   }
 
   /** Returns why the label of a service is invalid, as a message for users. */
   public static Optional<String> validate(ServiceSpec spec) {
-    return !spec.getAnnotations().containsLabels(LABEL) ? Optional.empty()
-        : texts(spec.getAnnotations()).flatMap(text -> validate(text, spec.getEndpoint().getPortsList()).stream()).findFirst()
-            .map(problem -> "label " + LABEL + ": " + problem);
+    return texts(spec.getAnnotations()).flatMap(text -> validate(text, spec.getEndpoint().getPortsList()).stream()).findFirst()
+        .map(problem -> "label " + LABEL + ": " + problem);
   }
 
   private static Optional<String> validate(String text, List<PortConfig> published) {
@@ -96,21 +148,23 @@ public final class HostAddresses {
         return Optional.of("\"" + text + "\" is one IPv6 address: write " + bracketed + " for the port");
       }
     }
-    if (part.get().port().isEmpty() || published.stream().anyMatch(part.get()::names)) {
+    int size = part.get().port().map(PortSelector::size).orElse(0);
+    if (published.stream().filter(part.get()::names).limit(size).count() == size) {
       return Optional.empty();
     }
-    String ports = published.stream().map(HostAddresses::name).collect(Collectors.joining(", "));
+    String ports = PublishedRange.of(published, Annotations.getDefaultInstance()).stream()
+        .map(range -> numbers(range) + "/" + range.ports().protocolName()).collect(Collectors.joining(", "));
     return Optional.of("the service does not publish the port of \"" + text + "\""
         + (ports.isEmpty() ? ", nor any other" : ": write one of " + ports + " after the address"));
   }
 
-  private static String name(PortConfig port) {
-    return (port.getPublishedPort() == 0 ? "" : port.getPublishedPort()) + ":" + port.getTargetPort() + "/"
-        + port.getProtocol().name().toLowerCase(Locale.ROOT);
+  private static String numbers(PublishedRange range) {
+    return (range.ports().first() == 0 ? "" : range.ports().numbers()) + ":" + range.targets().numbers();
   }
 
   private static Stream<String> texts(Annotations service) {
-    return Stream.of(service.getLabelsOrThrow(LABEL).split(",", -1)).map(String::strip);
+    return service.containsLabels(LABEL) ? Stream.of(service.getLabelsOrThrow(LABEL).split(",", -1)).map(String::strip)
+        : Stream.empty();
   }
 
   private static Optional<Part> part(String text) {
@@ -123,11 +177,22 @@ public final class HostAddresses {
     if (!port.matches()) {
       return Optional.empty();
     }
-    String protocol = port.group(5) == null ? "tcp" : port.group(5).toLowerCase(Locale.ROOT);
+    String protocol = port.group(7) == null ? "tcp" : port.group(7).toLowerCase(Locale.ROOT);
     int published = port.group(3).isEmpty() ? 0 : Integer.parseInt(port.group(3));
+    int target = Integer.parseInt(port.group(5));
+    int size = size(target, port.group(6));
+    boolean sizesMatch = published == 0 ? port.group(4) == null : size(published, port.group(4)) == size;
+    if (size < 1 || !sizesMatch) {
+      return Optional.empty();
+    }
     return Stream.of(Protocol.TCP, Protocol.UDP, Protocol.SCTP)
         .filter(known -> known.name().toLowerCase(Locale.ROOT).equals(protocol)).findFirst()
         .flatMap(known -> IpAddress.parse(port.group(1) == null ? port.group(2) : port.group(1)).map(address ->
-            new Part(address, Optional.of(new PortSelector(known, published, Integer.parseInt(port.group(4)))))));
+            new Part(address, Optional.of(new PortSelector(known, published, target, size)))));
+  }
+
+  /** @param last null for a single port */
+  private static int size(int first, String last) {
+    return last == null ? 1 : Integer.parseInt(last) - first + 1;
   }
 }

@@ -8,9 +8,12 @@ import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.rollout.ServingVersion;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /**
  * Detects services that publish the same port twice, or the same port as another service (scheduling sheet, 3.8). The texts are
@@ -27,30 +30,32 @@ public final class PortConflict {
     return twice ? Optional.of("EndpointSpec: duplicate published ports provided") : Optional.empty();
   }
 
-  /** The conflict with the first other service that has one; the service with the given id is skipped. */
-  public static Optional<String> withOthers(EndpointSpec spec, String serviceId, Iterable<Service> services) {
-    List<PortConfig> wanted = published(spec.getPortsList()).toList();
-    if (wanted.isEmpty()) {
-      return Optional.empty();
+  /** A port of a spec that another service has, and how that one publishes it. */
+  public record Collision(int port, Service other, PublishMode mode) {
+
+    public String message() {
+      return "port '" + port + "' " + ReasonCode.PORT_IN_USE + " by service '" + other.getSpec().getAnnotations().getName()
+          + "' (" + other.getId() + ") as " + (mode == PublishMode.INGRESS ? "an ingress port" : "a host-published port");
     }
-    for (Service other : services) {
-      Optional<String> conflict = other.getId().equals(serviceId) ? Optional.empty() : with(other, wanted);
-      if (conflict.isPresent()) {
-        return conflict;
-      }
-    }
-    return Optional.empty();
   }
 
-  private static Optional<String> with(Service other, List<PortConfig> wanted) {
-    List<PortConfig> taken = Stream.concat(published(other.getSpec().getEndpoint().getPortsList()),
-        published(ServingVersion.allocatedPorts(other))).toList();
+  /** The conflict with the first other service that has one; the service with the given id is skipped. */
+  public static Optional<String> withOthers(EndpointSpec spec, String serviceId, Iterable<Service> services) {
+    return firstCollision(spec, serviceId, services).map(Collision::message);
+  }
+
+  public static Optional<Collision> firstCollision(EndpointSpec spec, String serviceId, Iterable<Service> services) {
+    return StreamSupport.stream(services.spliterator(), false).filter(other -> !other.getId().equals(serviceId))
+        .flatMap(other -> with(other, spec.getPortsList()).stream()).findFirst();
+  }
+
+  private static Optional<Collision> with(Service other, List<PortConfig> wanted) {
+    Map<PortNumber, List<PortConfig>> taken = Stream.concat(published(other.getSpec().getEndpoint().getPortsList()),
+        published(ServingVersion.allocatedPorts(other))).collect(Collectors.groupingBy(PortNumber::published));
     for (PortConfig port : wanted) {
-      for (PortConfig existing : taken) {
+      for (PortConfig existing : taken.getOrDefault(PortNumber.published(port), List.of())) {
         if (collide(port, existing)) {
-          String mode = existing.getPublishMode() == PublishMode.INGRESS ? "an ingress port" : "a host-published port";
-          return Optional.of("port '" + port.getPublishedPort() + "' " + ReasonCode.PORT_IN_USE + " by service '"
-              + other.getSpec().getAnnotations().getName() + "' (" + other.getId() + ") as " + mode);
+          return Optional.of(new Collision(port.getPublishedPort(), other, existing.getPublishMode()));
         }
       }
     }
@@ -59,8 +64,7 @@ public final class PortConflict {
 
   /** Two host-mode ports may be equal: the scheduler places their tasks on different nodes. */
   private static boolean collide(PortConfig wanted, PortConfig existing) {
-    boolean bothHost = wanted.getPublishMode() == PublishMode.HOST && existing.getPublishMode() == PublishMode.HOST;
-    return !bothHost && PortNumber.published(wanted).equals(PortNumber.published(existing));
+    return wanted.getPublishMode() != PublishMode.HOST || existing.getPublishMode() != PublishMode.HOST;
   }
 
   private static Stream<PortConfig> published(List<PortConfig> ports) {

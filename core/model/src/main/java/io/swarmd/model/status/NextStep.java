@@ -79,6 +79,9 @@ public enum NextStep {
   RESTORE_INTERFACE("bring that interface up, or start swarmd with another --data-path-addr"),
   RESTART_ENGINE("restart Docker on that node, and remove \"flush ruleset\" from its firewall configuration"),
   LISTEN_ON_IPV6("have the application listen on :: instead of 0.0.0.0, or give it a route"),
+  MOVE_TUNNEL("publish another port, or start swarmd on the nodes with another --tunnel-port and open that between them"),
+  PUBLISH_OTHER_PORT("publish another port"),
+  FREE_PORT("stop that program (\"ss -lntup\" on the node lists it), or publish another port"),
   CHECK_NAME_SERVERS("check /etc/resolv.conf and the firewall on that node");
 
   private final String format;

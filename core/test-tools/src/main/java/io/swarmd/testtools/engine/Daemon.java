@@ -1,5 +1,8 @@
 package io.swarmd.testtools.engine;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -23,6 +26,12 @@ public final class Daemon {
 
   private Optional<ProcessHandle> program() {
     return entry.children().findFirst();
+  }
+
+  /** Returns the resident memory of the program, without the files that it has mapped. */
+  public long anonymousBytes() throws IOException {
+    return Files.readAllLines(Path.of("/proc/" + program().orElseThrow().pid() + "/status")).stream()
+        .filter(line -> line.startsWith("RssAnon:")).mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10).sum();
   }
 
   /** Asks the program to end, and waits for it. */

@@ -115,7 +115,7 @@ public final class RouteUse {
 
   public static void checkPortsAreFree(StoreView visible, StoreView all, DoorSettings settings) {
     for (int port : RouteProxy.ports(settings)) {
-      all.find(Index.SERVICE_BY_PORT, Integer.toString(port)).stream()
+      all.find(Index.SERVICE_BY_PORT, Index.portKey(port)).stream()
           .filter(other -> !RouteProxy.is(other.getSpec().getAnnotations()) && publishes(other.getSpec(), port)).findFirst()
           .ifPresent(other -> {
             throw Refusal.invalidArgument("routes need port " + port + ", which " + nameFor(visible, other)

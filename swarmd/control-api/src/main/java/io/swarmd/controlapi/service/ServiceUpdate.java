@@ -19,6 +19,7 @@ import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.image.ResolvedImages;
+import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.reason.UpdateReason;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.scaling.RequestedReplicas;
@@ -107,7 +108,8 @@ public final class ServiceUpdate {
   }
 
   private static void checkChangedPorts(StoreView view, ServiceSpec spec, Service stored) {
-    if (spec.hasEndpoint() && !spec.getEndpoint().equals(stored.getSpec().getEndpoint())) {
+    if (!spec.getEndpoint().equals(stored.getSpec().getEndpoint())
+        || !HostAddresses.hasSameLabel(spec.getAnnotations(), stored.getSpec().getAnnotations())) {
       PortUse.check(view, spec, stored.getId());
     }
   }

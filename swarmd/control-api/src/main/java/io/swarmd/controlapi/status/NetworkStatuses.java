@@ -8,6 +8,8 @@ import io.swarmd.model.address.Subnet;
 import io.swarmd.model.network.MachineRoutes;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.port.PortRange;
+import io.swarmd.model.port.UnavailablePorts;
 import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.status.NextStep;
 import io.swarmd.model.status.NodeAlerts;
@@ -16,6 +18,7 @@ import io.swarmd.model.status.StatusRules;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
@@ -25,10 +28,12 @@ import java.util.stream.Stream;
 /** The problems that follow from what nodes report about their machines' networks. Pure. */
 public final class NetworkStatuses {
 
+  private static final int MAX_LISTED_PORTS = 5;
+
   private NetworkStatuses() {}
 
   public static Stream<ObjectStatus> of(Collection<Node> nodes, Collection<Network> networks) {
-    return Stream.concat(faults(nodes), overlaps(nodes, networks));
+    return Stream.of(faults(nodes), unavailablePorts(nodes), overlaps(nodes, networks)).flatMap(statuses -> statuses);
   }
 
   /** The only node of a swarm needs no address. */
@@ -46,6 +51,21 @@ public final class NetworkStatuses {
         .setNextStep(ProblemRules.line(faults.getFirst().getNextStep()));
     return NodeAlerts.withOwnAlert(node, status, "network-" + faults.getFirst().getCodeValue(),
         "has a network problem: " + text);
+  }
+
+  private static Stream<ObjectStatus> unavailablePorts(Collection<Node> nodes) {
+    return nodes.stream().filter(node -> !NodeFitness.down(node)).flatMap(node -> UnavailablePorts.reportedBy(node).stream()
+        .collect(Collectors.groupingBy(port -> UnavailablePorts.holder(node, port).orElseThrow(), TreeMap::new,
+            Collectors.toList()))
+        .entrySet().stream().map(held -> ofOneHolder(node, held.getKey(), held.getValue())));
+  }
+
+  private static ObjectStatus ofOneHolder(Node node, UnavailablePorts.Holder holder, List<PortRange> ports) {
+    String text = "does not answer on published " + (ports.size() == 1 ? "port " : "ports ")
+        + ports.stream().limit(MAX_LISTED_PORTS).map(PortRange::toString).collect(Collectors.joining(", "))
+        + (ports.size() > MAX_LISTED_PORTS ? " and more: " : ": ") + holder.cause();
+    return NodeAlerts.withOwnAlert(node, StateName.NETWORK_PROBLEM.with(ObjectStatus.Level.WARNING, text)
+        .setNextStep(holder.nextStep()), "ports-" + holder.name().toLowerCase(Locale.ROOT), text);
   }
 
   private static Stream<ObjectStatus> overlaps(Collection<Node> nodes, Collection<Network> networks) {

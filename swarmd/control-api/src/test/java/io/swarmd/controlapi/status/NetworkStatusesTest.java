@@ -8,6 +8,7 @@ import io.swarmd.api.NodeDescription;
 import io.swarmd.api.v1.MachineNetwork;
 import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.api.v1.ObjectStatus;
+import io.swarmd.model.node.NetworkLabels;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -43,5 +44,18 @@ class NetworkStatusesTest {
     assertThat(NetworkStatuses.of(List.of(faulty), List.of())).isEmpty();
     assertThat(NetworkStatuses.of(List.of(faulty, node("w1", MachineNetwork.newBuilder())), List.of()))
         .extracting(ObjectStatus::getState).containsExactly("Network problem");
+  }
+
+  @Test
+  void aPublishedPortThatANodeCannotTakeIsShownWithItsCause() {
+    Node.Builder node = node("m1", MachineNetwork.newBuilder()).toBuilder();
+    node.getDescriptionBuilder().getTunnelBuilder().setPort(51_820);
+    node.getDescriptionBuilder().getEngineBuilder().putLabels(NetworkLabels.PORTS_BUSY, "53/udp,80/tcp,51820/udp");
+
+    assertThat(NetworkStatuses.of(List.of(node.build()), List.of())).satisfiesExactly(tunnel -> {
+      assertThat(tunnel.getReason()).isEqualTo("does not answer on published port 51820/udp: in use by swarmd's tunnel");
+      assertThat(tunnel.getNextStep()).contains("--tunnel-port");
+    }, program -> assertThat(program.getReason())
+        .isEqualTo("does not answer on published ports 53/udp, 80/tcp: in use by another program or container"));
   }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarmd.api.v1.NetworkEndpoint;
 import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.api.v1.NetworkService;
+import io.swarmd.model.port.PublishedRange;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -47,8 +48,8 @@ public record OverlayMembers(Map<String, NetworkNode> nodes, Map<String, Network
     ObjectNode shown = byName.withObjectProperty(service.getName());
     shown.put("VIP", service.getVirtualAddressesList().stream().findFirst().orElse("<nil>"));
     ArrayNode ports = shown.putArray("Ports");
-    endpoint.getIngressPortsList()
-        .forEach(port -> ports.add("Target: " + port.getTargetPort() + ", Publish: " + port.getPublishedPort()));
+    endpoint.getIngressPortsList().stream().map(PublishedRange::of).flatMap(PublishedRange::singles)
+        .forEach(port -> ports.add("Target: " + port.target() + ", Publish: " + port.ports().first()));
     shown.put("LocalLBIndex", 0).withArrayProperty("Tasks").addObject()
         .put("Name", name(endpoint))
         .put("EndpointID", endpoint.getTaskId())

@@ -213,7 +213,7 @@ final class SimulatedConnection implements DispatcherClient, AuthorityClient {
     call.up().transmit(() -> {
       call.servedAt(gateway);
       managers.networks(gateway).ifPresentOrElse(
-          feed -> call.opened(feed.watch(nodeId, request.getKnownVersion(), call)), () -> call.failWith(BROKEN));
+          feed -> call.opened(feed.watch(nodeId, request, call)), () -> call.failWith(BROKEN));
     });
     return call;
   }

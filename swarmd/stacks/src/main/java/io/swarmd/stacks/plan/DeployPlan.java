@@ -40,6 +40,7 @@ import io.swarmd.stacks.revision.Specs;
 import io.swarmd.stacks.revision.StackEditor;
 import io.swarmd.stacks.revision.StackView;
 import io.swarmd.stacks.verify.Expectation;
+import io.swarmd.stacks.verify.NodePortCheck;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
@@ -187,7 +188,7 @@ final class DeployPlan {
           methods.choose(Expectation.Tolerance.of(revision));
           revision.addAllUnlistedEntries(methods.unlistedEntries());
           failures.stream().flatMap(failure -> failure.join().stream()).findFirst().or(this::lastingObstacle)
-              .ifPresent(revision::setFailure);
+              .or(this::unavailablePort).ifPresent(revision::setFailure);
           if (!target.isRollback() && !before.services().isEmpty()) {
             Stages.assign(Maps.transformValues(after, Service::getSpec), before.currentSpecs(), steps);
           }
@@ -212,6 +213,11 @@ final class DeployPlan {
         .flatMap(name -> LastingObstacle.of(after.get(name), copy.unfiltered(), stays).stream()
             .map(obstacle -> DeployFailure.newBuilder().setReason(Reason.CANNOT_RUN).setService(name)
                 .setMessage("service " + name + " cannot run: " + obstacle).build())).findFirst();
+  }
+
+  private Optional<DeployFailure> unavailablePort() {
+    return after.keySet().stream().filter(name -> !target.isRollback() && steps.get(name).getAction() != Action.KEEP)
+        .flatMap(name -> NodePortCheck.failure(after.get(name).getSpec(), stored.store()).stream()).findFirst();
   }
 
   /** Where nothing runs yet, tasks wait for their image instead. */

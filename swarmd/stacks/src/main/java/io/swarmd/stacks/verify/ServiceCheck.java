@@ -41,6 +41,7 @@ final class ServiceCheck {
   private final CheckContext context;
   private final ResponseCheck responses;
   private final PortCheck ports;
+  private final NodePortCheck nodePorts;
 
   /** Managers may delete a failed task as soon as it is replaced. */
   private final SequencedMap<String, Task> exited = new LinkedHashMap<>();
@@ -51,6 +52,7 @@ final class ServiceCheck {
     this.context = context;
     this.responses = new ResponseCheck(context);
     this.ports = new PortCheck(context);
+    this.nodePorts = new NodePortCheck(context.wakeAt());
   }
 
   Optional<String> portWarning() {
@@ -88,7 +90,8 @@ final class ServiceCheck {
       return new Verdict.Ready();
     }
     if (isSteady(tasks, pass.now()) && !isUpdating && responses.works()) {
-      return ports.run(step, tasks, pass.now()) ? new Verdict.Ready() : new Verdict.Waiting("");
+      return nodePorts.untilReady(tasks, pass.now())
+          .orElseGet(() -> ports.run(step, tasks, pass.now()) ? new Verdict.Ready() : new Verdict.Waiting(""));
     }
     return new Verdict.Waiting(responses.problem().map(problem -> "waiting, as " + Pass.newVersion(step) + problem).orElse(""));
   }
@@ -107,7 +110,8 @@ final class ServiceCheck {
       return Optional.empty();
     }
     recordExits(step, tasks);
-    return tooManyExits(pass, step, 0).or(() -> responses.run(pass, step, tasks, ignoresErrors));
+    return tooManyExits(pass, step, 0).or(() -> responses.run(pass, step, tasks, ignoresErrors))
+        .or(() -> nodePorts.afterReady(tasks, pass.now()));
   }
 
   /** Tasks without traffic may fail until another service of their stage is up, which costs no request. */

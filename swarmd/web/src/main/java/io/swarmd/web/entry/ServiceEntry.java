@@ -1,5 +1,6 @@
 package io.swarmd.web.entry;
 
+import io.swarmd.api.Annotations;
 import io.swarmd.api.ConfigReference;
 import io.swarmd.api.Endpoint.VirtualIP;
 import io.swarmd.api.Mount;
@@ -14,6 +15,7 @@ import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.Rollout;
 import io.swarmd.api.v1.ScalingStatus;
 import io.swarmd.model.engine.PluginRuntime;
+import io.swarmd.model.port.PublishedRange;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.scaling.ScalingText;
@@ -43,7 +45,8 @@ public final class ServiceEntry {
         .number("replicas", spec.hasReplicatedJob() ? spec.getReplicatedJob().getMaxConcurrent()
             : spec.getReplicated().getReplicas())
         .number("completions", spec.getReplicatedJob().getTotalCompletions())
-        .texts("ports", service.getEndpoint().getPortsList().stream().map(ServiceEntry::port).toList())
+        .texts("ports", PublishedRange.of(service.getEndpoint().getPortsList(), Annotations.getDefaultInstance()).stream()
+            .map(ServiceEntry::port).toList())
         .pairs("networks", networks(service))
         .texts("secrets", Stream.concat(task.getContainer().getSecretsList().stream().map(SecretReference::getSecretId),
             routeSecretIds.stream()).distinct().toList())
@@ -98,10 +101,9 @@ public final class ServiceEntry {
   }
 
   /** Formats a port as docker does: {@code 8080->80/tcp}. */
-  private static String port(PortConfig port) {
-    String target = port.getTargetPort() + "/" + port.getProtocol().name().toLowerCase(Locale.ROOT);
-    return port.getPublishedPort() == 0 ? target
-        : port.getPublishedPort() + "->" + target + (port.getPublishMode() == PortConfig.PublishMode.HOST ? " (host)" : "");
+  private static String port(PublishedRange range) {
+    return range.ports().first() == 0 ? range.targets().toString()
+        : range.ports().numbers() + "->" + range.targets() + (range.mode() == PortConfig.PublishMode.HOST ? " (host)" : "");
   }
 
   /** Returns the service's virtual IP by network id; empty for a network where it has none. */

@@ -2,14 +2,16 @@ package io.swarmd.network.kernel.linux;
 
 import io.swarmd.api.PortConfig.Protocol;
 import io.swarmd.model.address.IpAddress;
-import io.swarmd.model.port.PortNumber;
+import io.swarmd.model.port.PortRange;
 import io.swarmd.network.kernel.linux.Exchange.Response;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
@@ -102,15 +104,17 @@ final class Connections {
    * it returns only those without a target, because established ones must end properly.
    */
   static List<Tracked> misdirected(
-      NetlinkSocket socket, Predicate<IpAddress> isOwn, Map<PortNumber, Set<IpAddress>> validTargets) {
+      NetlinkSocket socket, Predicate<IpAddress> isOwn, Map<PortRange, Set<IpAddress>> validTargets) {
+    NavigableSet<PortRange> ranges = new TreeSet<>(validTargets.keySet());
     List<Tracked> found = new ArrayList<>();
     for (int family : List.of(Family.IPV4, Family.IPV6)) {
       each(socket, family, (reached, connection) -> {
         Attributes asked = connection.nested(CTA_TUPLE_ORIG);
         Attributes ports = asked.nested(CTA_TUPLE_PROTO);
         int protocol = ports.integer(CTA_PROTO_NUM);
-        Set<IpAddress> right = protocol != UDP && protocol != SCTP ? null : validTargets.get(
-            new PortNumber(protocol == UDP ? Protocol.UDP : Protocol.SCTP, ports.port(CTA_PROTO_DST_PORT)));
+        Set<IpAddress> right = protocol != UDP && protocol != SCTP ? null
+            : new PortRange(protocol == UDP ? Protocol.UDP : Protocol.SCTP, ports.port(CTA_PROTO_DST_PORT)).findIn(ranges)
+                .map(validTargets::get).orElse(null);
         if (right != null && !right.contains(reached)) {
           IpAddress called = asked.nested(CTA_TUPLE_IP).address(source(family) + 1).orElseThrow();
           if (isOwn.test(called) && (protocol == UDP || called.equals(reached))) {

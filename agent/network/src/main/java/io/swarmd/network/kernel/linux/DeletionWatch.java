@@ -132,6 +132,7 @@ final class DeletionWatch implements NetworkNamespace.Watch {
     private static final int NETCONFA_FORWARDING = 2;
     private static final int ALL_LINKS = -1;
     private static final int NEW_CHAIN = 0xA03;
+    private static final int NEW_RULE = 0xA06;
     private static final int NEW_GENERATION = 0xA0F;
 
     /** The kernel keeps 15 characters. */
@@ -194,13 +195,16 @@ final class DeletionWatch implements NetworkNamespace.Watch {
       return isForeign ? Optional.of(new Deletion.OfPacketRules()) : Optional.empty();
     }
 
-    /** "swarmd" appears in its table names, and in the interface names of its rules in foreign chains. */
+    /** "swarmd" appears in its table names, and in the interface names of its rules in foreign chains. It follows ufw's rules. */
     private static boolean concernsOurRules(int type, ByteBuffer body) {
-      if (type != NEW_CHAIN && !FILTER_DELETIONS.contains(type)) {
+      if (type != NEW_CHAIN && type != NEW_RULE && !FILTER_DELETIONS.contains(type)) {
         return false;
       }
       String text = StandardCharsets.ISO_8859_1.decode(body).toString();
-      return text.contains("DOCKER-USER") || text.contains(type == NEW_CHAIN ? "FORWARD" : OURS);
+      if (text.contains("ufw-user-input") || text.contains("ufw6-user-input")) {
+        return true;
+      }
+      return type != NEW_RULE && (text.contains("DOCKER-USER") || text.contains(type == NEW_CHAIN ? "FORWARD" : OURS));
     }
   }
 }

@@ -4,7 +4,7 @@ import static java.net.StandardSocketOptions.SO_REUSEPORT;
 
 import io.swarmd.agent.system.SystemCalls;
 import io.swarmd.model.address.IpAddress;
-import io.swarmd.model.port.PortNumber;
+import io.swarmd.model.port.PortRange;
 import io.swarmd.network.kernel.ClientConnection;
 import io.swarmd.network.kernel.Deletion;
 import io.swarmd.network.kernel.EchoSocket;
@@ -291,7 +291,7 @@ final class LinuxNamespace implements NetworkNamespace {
   }
 
   @Override
-  public void redirectDatagrams(Map<PortNumber, Set<IpAddress>> validTargets) {
+  public void redirectDatagrams(Map<PortRange, Set<IpAddress>> validTargets) {
     netfilter(tracking -> {
       Connections.forget(tracking, Connections.misdirected(tracking, Addresses.own(route), validTargets));
       return null;

@@ -2,6 +2,7 @@ package io.swarmd.network.names.rule;
 
 import io.swarmd.api.v1.CarriedNetwork;
 import io.swarmd.api.v1.NetworkEndpoint;
+import io.swarmd.api.v1.NetworkService;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.network.names.rule.QueryContext.Requester;
 import io.swarmd.network.names.rule.QueryContext.VisibleNetwork;
@@ -52,7 +53,13 @@ public final class Directory {
   public QueryContext contextOfUnknownTask(String taskId, String networkId) {
     return QueryContext.in(state.networks().entrySet().stream()
         .filter(network -> network.getKey().equals(networkId) || network.getValue().endpoints().containsKey(taskId))
-        .flatMap(network -> network.getValue().network().stream()).map(CarriedNetwork::getNetwork).toList());
+        .flatMap(network -> network.getValue().network().stream()).map(CarriedNetwork::getNetwork).toList())
+        .askedBy(new Requester(taskId, "", stackOf(taskId, state.members(networkId)), Map.of()));
+  }
+
+  private static String stackOf(String taskId, NetworkMembers members) {
+    return Optional.ofNullable(members.endpoints().get(taskId)).map(task -> members.services().get(task.getServiceId()))
+        .map(NetworkService::getStack).orElse("");
   }
 
   /** Returns whether the managers have sent the network. */
@@ -62,10 +69,14 @@ public final class Directory {
 
   /**
    * Returns the target of a name in the first of these networks where it has addresses. Returns empty when no network knows the
-   * name, and a target without addresses when the name has no running tasks.
+   * name, and a target without addresses when the name has no running tasks. If the requester's stack has a service with the
+   * name, only the networks of that service count.
    */
   Optional<NameTarget> find(String name, List<VisibleNetwork> networks, Optional<Requester> requester) {
-    List<NameTarget> all = networks.stream().flatMap(network -> findIn(network.id(), name, requester).stream()).toList();
+    String stack = requester.map(Requester::stack).orElse("");
+    List<VisibleNetwork> own = networks.stream().filter(network -> in(network.id()).isNameOf(stack, name)).toList();
+    List<NameTarget> all =
+        (own.isEmpty() ? networks : own).stream().flatMap(network -> findIn(network.id(), name, requester).stream()).toList();
     return all.stream().filter(found -> !found.addresses().isEmpty()).findFirst().or(() -> all.stream().findFirst());
   }
 

@@ -82,22 +82,42 @@ final class NetworkNames {
    * @param stack that of the client
    */
   Optional<NameTarget> find(String name, String stack, Predicate<String> nodeIsReady) {
-    List<NetworkService> named = services.getOrDefault(name, List.of());
+    List<NetworkService> named = named(name, stack);
     if (!named.isEmpty()) {
       return Optional.of(addressesOf(named, stack, nodeIsReady));
     }
     if (name.startsWith(TASKS) && services.containsKey(name.substring(TASKS.length()))) {
       return Optional.of(new NameTarget(
-          withServingTasks(services.get(name.substring(TASKS.length()))).stream()
+          withServingTasks(named(name.substring(TASKS.length()), stack)).stream()
               .flatMap(service -> tasksOf(service, stack, nodeIsReady)).distinct().toList(), false));
     }
-    List<NetworkEndpoint> next = name.startsWith(NEXT) ? nextTasksOf(name.substring(NEXT.length())) : List.of();
+    List<NetworkEndpoint> next = name.startsWith(NEXT) ? nextTasksOf(name.substring(NEXT.length()), stack) : List.of();
     if (!next.isEmpty()) {
       return Optional.of(
           new NameTarget(addresses(preferred(next, task -> nodeIsReady.test(task.getNodeId()))).distinct().toList(), false));
     }
     return Optional.ofNullable(endpoints.get(name)).map(all -> new NameTarget(
-        addresses(preferred(all, NetworkEndpoint::getServing)).distinct().toList(), false));
+        addresses(preferred(preferred(all, task -> isOf(stack, task)), NetworkEndpoint::getServing)).distinct().toList(), false));
+  }
+
+  /** Returns the services with a name. One of the client's own stack hides the others, even while it has no tasks. */
+  private List<NetworkService> named(String name, String stack) {
+    return preferred(services.getOrDefault(name, List.of()), service -> isOf(stack, service));
+  }
+
+  /** Returns whether a service of this stack has the name here, also after tasks. or next. */
+  boolean isNameOf(String stack, String name) {
+    String prefix = Stream.of(TASKS, NEXT).filter(name::startsWith).findFirst().orElse("");
+    return Stream.of(name, name.substring(prefix.length())).flatMap(plain -> services.getOrDefault(plain, List.of()).stream())
+        .anyMatch(service -> isOf(stack, service));
+  }
+
+  private static boolean isOf(String stack, NetworkService service) {
+    return !stack.isEmpty() && service.getStack().equals(stack);
+  }
+
+  private boolean isOf(String stack, NetworkEndpoint task) {
+    return isOf(stack, members.services().getOrDefault(task.getServiceId(), NetworkService.getDefaultInstance()));
   }
 
   /**
@@ -116,7 +136,7 @@ final class NetworkNames {
    * servers listen at the address of their name.
    */
   boolean resolvesToSelf(String name, Requester requester) {
-    List<NetworkService> named = services.getOrDefault(name, List.of());
+    List<NetworkService> named = named(name, requester.stack());
     return named.stream().anyMatch(service -> service.getServiceId().equals(requester.serviceId()))
         && named.stream().allMatch(service -> tasks.getOrDefault(service.getServiceId(), List.of()).stream()
             .allMatch(serving -> !requester.stack().isEmpty() && serving.getTaskId().equals(requester.taskId())));
@@ -140,8 +160,8 @@ final class NetworkNames {
   }
 
   /** Without such tasks the name is unknown here, so that an alias like example.org does not hide next.example.org. */
-  private List<NetworkEndpoint> nextTasksOf(String serviceName) {
-    return services.getOrDefault(serviceName, List.of()).stream()
+  private List<NetworkEndpoint> nextTasksOf(String serviceName, String stack) {
+    return named(serviceName, stack).stream()
         .flatMap(service -> nextTasks.getOrDefault(service.getServiceId(), List.of()).stream()).toList();
   }
 

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * @param keepsSingleNames whether its resolver adds search domains to names without a dot, which are then not forwarded as
  *     they are
  * @param servers its own name servers for unknown names; empty for those of the node
- * @param requester the task, if this node knows its spec
+ * @param requester the task. Without its spec, this node knows only its id and its stack
  */
 public record QueryContext(List<VisibleNetwork> networks, boolean internalOnly, boolean keepsSingleNames, List<String> servers,
     Optional<Requester> requester) {
@@ -75,6 +75,10 @@ public record QueryContext(List<VisibleNetwork> networks, boolean internalOnly, 
     return new QueryContext(
         networks.stream().filter(network -> addresses.getOrDefault(network.id(), List.of()).stream().noneMatch(lost)).toList(),
         internalOnly, keepsSingleNames, servers, requester);
+  }
+
+  QueryContext askedBy(Requester task) {
+    return new QueryContext(networks, internalOnly, keepsSingleNames, servers, Optional.of(task));
   }
 
   /** Returns the context of a client of which only the networks are known. */
