@@ -22,7 +22,6 @@ import io.swarmd.model.network.HostNetwork;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeName;
-import io.swarmd.model.placement.NodeRule;
 import io.swarmd.model.placement.NodeRules;
 import io.swarmd.model.placement.RequestedNetworks.RequestedNetwork;
 import io.swarmd.model.port.PortNumber;

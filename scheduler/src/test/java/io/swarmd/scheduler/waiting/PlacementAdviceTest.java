@@ -67,6 +67,20 @@ class PlacementAdviceTest {
   }
 
   @Test
+  void standaloneControllersAreNamedWithTheirNode() {
+    Node.Builder node = Node.newBuilder().setId("n1");
+    node.getDescriptionBuilder().setHostname("m1").getEngineBuilder()
+        .putLabels("swarmd.controllers", "docker-swarm-autoscaler,swarm-cronjob");
+    Service.Builder job = Service.newBuilder().setId("job");
+    job.getSpecBuilder().getAnnotationsBuilder().putLabels("swarm.cronjob.enable", "true")
+        .putLabels("swarm.cronjob.schedule", "@daily").putLabels("swarm.autoscaler", "true");
+    assertThat(ServiceAdvice.onSchedule(job.build(), StoreState.of(node.build()))).singleElement().asString()
+        .startsWith("remove the swarm-cronjob container on m1");
+    assertThat(ServiceAdvice.onScaling(job.build(), StoreState.of(node.build()))).singleElement().asString()
+        .startsWith("remove the docker-swarm-autoscaler container on m1");
+  }
+
+  @Test
   void dataThatAStickySlotWouldNotKeepIsNamed() {
     Service.Builder db = Service.newBuilder().setId("db");
     db.getSpecBuilder().getReplicatedBuilder().setReplicas(1);

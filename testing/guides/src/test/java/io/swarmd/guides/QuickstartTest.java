@@ -59,7 +59,7 @@ class QuickstartTest {
 
     String output = quickstart().orFail();
     String page = link(output);
-    assertThat(output).containsSubsequence("stack deploy --wait", "ClassNotFoundException: NoSuchPage", "exit code 255",
+    assertThat(output).containsSubsequence("stack deploy --timeout", "ClassNotFoundException: NoSuchPage", "exit code 255",
         "on worker2: hits_page", "stack history hits", "restored revision").doesNotContain("stops before its new version starts");
     assertThat(output.substring(output.indexOf("The swarm has healed"))).containsPattern("on worker2: hits_page\\S+ answers");
     assertThat(machine.run("curl", "-sf", page).orFail()).contains("<title>");
