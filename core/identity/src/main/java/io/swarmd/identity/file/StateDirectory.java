@@ -109,8 +109,8 @@ public final class StateDirectory implements AutoCloseable {
   }
 
   /**
-   * Deletes the directory's content, except for backups and {@link UsedFlags}. The identity is deleted first, so that an interrupted node is no
-   * longer a member. The lock is deleted last, so that no other process starts in the meantime.
+   * Deletes the directory's content, except for backups and {@link UsedFlags}. The identity is deleted first, so that an
+   * interrupted node is no longer a member. The lock is deleted last, so that no other process starts in the meantime.
    *
    * @throws IdentityException when something cannot be deleted; the identity may be gone by then
    */
