@@ -19,7 +19,7 @@ echo 'nameserver 127.0.0.1' > /var/backups/resolv.conf
 mount --bind /var/backups/resolv.conf /etc/resolv.conf
 mount -t tmpfs tmpfs /run
 mkdir /run/recorded
-cd /run/recorded
+cd /run/recorded || exit
 trap '[ $? = 0 ] || tail -n 30 /run/*.log >&2' EXIT
 
 ctl() { "$release/bin/swarmctl" --socket /run/control.sock "$@"; }

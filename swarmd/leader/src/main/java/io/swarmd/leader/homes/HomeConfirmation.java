@@ -50,15 +50,19 @@ final class HomeConfirmation extends Reconciler<HomeConfirmation.Key> {
   /** While a task waits. */
   private static final Duration QUICK_RETRY = Duration.ofSeconds(1);
   private static final int MAX_OBSTACLE_LENGTH = 1000;
+  /** For the homes of one node. With hundreds at once, all would time out, and be repeated for ever. */
+  private static final int MAX_QUERIES = 8;
 
   record Key(String volume, String homeId) {}
 
   /** @param home a response counts only for this version */
-  private record Query(Resource home, AsyncCall<Map<String, NodeVolumes>> call) {}
+  private record Query(Resource home, String nodeId, AsyncCall<Map<String, NodeVolumes>> call) {}
 
   private final VolumeNodes nodes;
   private final Map<Key, Query> queries = new HashMap<>();
   private final Set<Key> unconfirmed = new LinkedHashSet<>();
+  /** By node, the homes that wait for one of its queries to end. */
+  private final Map<String, Set<Key>> waiting = new HashMap<>();
 
   HomeConfirmation(VolumeNodes nodes) {
     this.nodes = nodes;
@@ -99,6 +103,7 @@ final class HomeConfirmation extends Reconciler<HomeConfirmation.Key> {
     queries.values().forEach(query -> query.call().cancel());
     queries.clear();
     unconfirmed.clear();
+    waiting.clear();
     enqueueAll(PinnedVolume.all(view));
   }
 
@@ -127,7 +132,7 @@ final class HomeConfirmation extends Reconciler<HomeConfirmation.Key> {
     Optional<PinnedVolume> found = PinnedVolume.find(key.volume(), key.homeId(), view)
         .filter(volume -> !volume.isIn(CONFIRMED) && !(volume.isIn(NEW) && volume.isCarried(view)));
     if (queries.containsKey(key) && !found.map(PinnedVolume::stored).equals(Optional.of(queries.get(key).home()))) {
-      queries.remove(key).call().cancel();
+      end(key).call().cancel();
     }
     if (found.isEmpty()) {
       unconfirmed.remove(key);
@@ -142,7 +147,7 @@ final class HomeConfirmation extends Reconciler<HomeConfirmation.Key> {
     } else if (!queries.containsKey(key)) {
       ask(volume, view, now);
     } else if (!queries.get(key).call().isRunning()) {
-      Map<String, NodeVolumes> responses = queries.remove(key).call().result().orElseThrow().fold(all -> all, _ -> Map.of());
+      Map<String, NodeVolumes> responses = end(key).call().result().orElseThrow().fold(all -> all, _ -> Map.of());
       HomeData next = volume.isIn(NEW) ? adopted(volume, responses, view, now) : verified(volume, responses, view, now);
       if (!next.equals(volume.data())) {
         write(key, new Unit(key.homeId() + " " + key.volume(), List.of(
@@ -152,15 +157,33 @@ final class HomeConfirmation extends Reconciler<HomeConfirmation.Key> {
     }
   }
 
+  /** The homes that wait get their turn once half of the node's queries have ended. */
+  private Query end(Key key) {
+    Query ended = queries.remove(key);
+    if (waiting.containsKey(ended.nodeId()) && queriesOf(ended.nodeId()) <= MAX_QUERIES / 2) {
+      waiting.remove(ended.nodeId()).forEach(this::enqueue);
+    }
+    return ended;
+  }
+
+  private long queriesOf(String nodeId) {
+    return queries.values().stream().filter(query -> query.nodeId().equals(nodeId)).count();
+  }
+
   private void ask(PinnedVolume volume, StoreView view, Instant now) {
-    if (view.get(Table.NODE, volume.home().nodeId()).filter(HomeConfirmation::canBeAsked).isEmpty()) {
+    String nodeId = volume.home().nodeId();
+    if (view.get(Table.NODE, nodeId).filter(HomeConfirmation::canBeAsked).isEmpty()) {
       return;
     }
-    List<String> asked = volume.isIn(NEW) ? List.of(volume.home().nodeId())
+    if (queriesOf(nodeId) >= MAX_QUERIES) {
+      waiting.computeIfAbsent(nodeId, _ -> new LinkedHashSet<>()).add(key(volume));
+      return;
+    }
+    List<String> asked = volume.isIn(NEW) ? List.of(nodeId)
         : view.all(Table.NODE).stream().filter(HomeConfirmation::canBeAsked).map(Node::getId).toList();
     LocalVolumesCall request = LocalVolumesCall.newBuilder().addNames(volume.name())
         .setAdoptGeneration(volume.isIn(NEW) ? volume.data().generation() + 1 : 0).build();
-    Query query = new Query(volume.stored(), newCall(key(volume), NODE_CALL));
+    Query query = new Query(volume.stored(), nodeId, newCall(key(volume), NODE_CALL));
     queries.put(key(volume), query);
     query.call().start(now, () -> nodes.query(asked, request));
   }

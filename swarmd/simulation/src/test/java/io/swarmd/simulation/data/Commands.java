@@ -12,6 +12,7 @@ import io.swarmd.api.UpdateResourceRequest;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.v1.CreateHomesRequest;
 import io.swarmd.api.v1.DrainNodesRequest;
+import io.swarmd.api.v1.HomeGroup;
 import io.swarmd.api.v1.MoveHomesRequest;
 import io.swarmd.api.v1.SetHomeRequest;
 import io.swarmd.controlapi.ControlService;
@@ -43,6 +44,11 @@ record Commands(DataSwarm swarm, Set<Protection> disabled) {
     CreateHomesRequest.Builder request = CreateHomesRequest.newBuilder();
     Stream.of(App.DATABASE, App.SEARCH).forEach(app -> request.addGroupsBuilder().addNames(app.volume()));
     swarm.call(homes()::createHomes, request.build());
+  }
+
+  void createHomes(List<String> together) {
+    swarm.call(homes()::createHomes,
+        CreateHomesRequest.newBuilder().addGroups(HomeGroup.newBuilder().addAllNames(together)).build());
   }
 
   /** Creates or updates the service with the spec's name. */

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.alerts.StatusBoard;
 import io.swarmd.api.EngineDescription;
+import io.swarmd.api.Mount;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.NodeSpec.Availability;
 import io.swarmd.api.RestartPolicy;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.controlapi.home.VolumeNodes;
 import io.swarmd.leader.homes.HomesFeature;
@@ -25,7 +27,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -106,6 +110,22 @@ class VolumeIdentityTest {
     assertThat(swarm.node(home).machine().running()).isEqualTo(tasks);
     assertThat(PinnedVolume.all(swarm.view())).extracting(volume -> volume.data().identity())
         .containsExactly(swarm.disk(home).read(app.volume()).orElseThrow().getIdentity());
+  }
+
+  @Test
+  void moreVolumesThanANodeIsAskedAboutAtOnceAreAllConfirmed() {
+    List<String> names = IntStream.range(0, 50).mapToObj(number -> "shop_part" + number).toList();
+    ServiceSpec.Builder spec = App.SEARCH.spec(true);
+    spec.getTaskBuilder().getContainerBuilder().clearMounts();
+    names.forEach(name -> spec.getTaskBuilder().getContainerBuilder().addMountsBuilder().setType(Mount.Type.VOLUME)
+        .setSource(name).setTarget("/" + name));
+    swarm.cluster().start();
+    commands.createHomes(names);
+
+    commands.deploy(spec);
+    settle();
+
+    assertThat(PinnedVolume.all(swarm.view())).hasSize(50).noneMatch(volume -> volume.data().identity().isEmpty());
   }
 
   private void changeEngine(String node, Consumer<EngineDescription.Builder> change) {

@@ -103,11 +103,15 @@ final class EngineVolumes {
     return URLEncoder.encode(text, StandardCharsets.UTF_8);
   }
 
-  Optional<Volume> find(String name) {
+  Optional<JsonNode> inspect(String name) {
     if (VolumeNames.isDirectory(name)) {
       return Optional.empty();
     }
-    return EngineRefusal.ifFound(() -> engine.json("/volumes/" + encoded(name))).map(found -> {
+    return EngineRefusal.ifFound(() -> engine.json("/volumes/" + encoded(name)));
+  }
+
+  Optional<Volume> find(String name) {
+    return inspect(name).map(found -> {
       boolean hasLocalDriver = found.path("Driver").asText().equals("local");
       return new Volume(name, found.path("Mountpoint").asText(), found.path("CreatedAt").asText(), texts(found.path("Labels")),
           hasLocalDriver && !found.path("Options").has("device"), hasLocalDriver ? texts(found.path("Options")) : Map.of());

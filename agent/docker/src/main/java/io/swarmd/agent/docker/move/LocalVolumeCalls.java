@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Lists the Engine's volumes for a manager, and deletes those that a user removes. Calls block and are thread-safe. */
 public final class LocalVolumeCalls {
@@ -40,8 +41,7 @@ public final class LocalVolumeCalls {
 
   public NodeVolumes handle(LocalVolumesCall call) throws IOException {
     Set<String> names = Set.copyOf(call.getNamesList());
-    List<JsonNode> volumes = engine.json("/volumes").path("Volumes").valueStream().filter(volume -> names.isEmpty()
-        ? !ANONYMOUS.matcher(volume.path("Name").asText()).matches() : names.contains(volume.path("Name").asText())).toList();
+    List<JsonNode> volumes = find(names);
     NodeVolumes.Builder answer = NodeVolumes.newBuilder();
     if (call.getRemove()) {
       for (String name : volumes.stream().map(volume -> volume.path("Name").asText()).filter(names::contains).toList()) {
@@ -74,6 +74,14 @@ public final class LocalVolumeCalls {
     }
     addDirectories(call, others, end, answer);
     return answer.build();
+  }
+
+  /** Without names, all that are not anonymous. Managers ask about each new volume alone, and a list costs as much as all. */
+  private List<JsonNode> find(Set<String> names) {
+    Stream<JsonNode> found = names.size() == 1 ? moves.volumes().inspect(names.iterator().next()).stream()
+        : engine.json("/volumes").path("Volumes").valueStream();
+    return found.filter(volume -> names.isEmpty()
+        ? !ANONYMOUS.matcher(volume.path("Name").asText()).matches() : names.contains(volume.path("Name").asText())).toList();
   }
 
   private void addDirectories(LocalVolumesCall call, List<JsonNode> containers, long endNanos, NodeVolumes.Builder answer)
