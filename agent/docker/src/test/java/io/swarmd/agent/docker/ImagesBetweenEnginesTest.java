@@ -7,12 +7,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.swarmd.agent.docker.image.ImageExchange;
-import io.swarmd.agent.docker.image.ImageSnapshots;
 import io.swarmd.agent.docker.image.ImageTransfer;
 import io.swarmd.agent.docker.request.ImageReference;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.FindImageRequest;
 import io.swarmd.api.v1.FindImageResponse;
 import io.swarmd.api.v1.ImageCall;
@@ -25,7 +23,6 @@ import io.swarmd.api.v1.VolumeRun.Step;
 import io.swarmd.api.v1.VolumeStepCall;
 import io.swarmd.images.Blob;
 import io.swarmd.images.Manifest;
-import io.swarmd.images.SavedImages;
 import io.swarmd.restic.Restic;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.engine.Engine;
@@ -34,11 +31,9 @@ import io.swarmd.testtools.engine.Folder;
 import io.swarmd.testtools.engine.Machine;
 import java.io.FilterOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -239,21 +234,6 @@ class ImagesBetweenEnginesTest {
     return nodes.describe(engine, build(engine, EngineImage.NAME, "myapp:1", 10), false);
   }
 
-  private static long loads(String engine) throws IOException {
-    return Files.readAllLines(ENGINES.get(engine).log(), StandardCharsets.ISO_8859_1).stream()
-        .filter(line -> line.contains("level=debug") && line.contains("/images/load")).count();
-  }
-
-  /** Saves a copy in a node's files, as the node does ten seconds after the start of a task. */
-  private static Path retain(String engine, String id, Path files) throws IOException {
-    try (var client = new io.swarmd.agent.docker.engine.Engine(ENGINES.get(engine).address())) {
-      SavedImages saved = new SavedImages(
-          files.resolve("saved"), any -> client.open("/images/" + id + "/get").getBody(), InstantSource.system());
-      saved.retain(id);
-      return saved.retained().archive(id).orElseThrow();
-    }
-  }
-
   private void restart(String node, Path files) {
     nodes.nodes.get(node).close();
     nodes.add(node, ENGINES.get(node), files);
@@ -282,9 +262,9 @@ class ImagesBetweenEnginesTest {
   void savedCopyIsLoadedOnceIntoANewEngine(String from, String to) throws IOException {
     ImageDescription built = buildApp(from);
     Path files = files("kept" + images);
-    retain(from, built.getId(), files);
+    KeptImages.retain(ENGINES.get(from), built.getId(), files);
     nodes.sources = List.of();
-    long before = loads(to);
+    long before = KeptImages.loads(ENGINES.get(to));
 
     restart(to, files);
     String id = runResolved(to, built);
@@ -292,7 +272,7 @@ class ImagesBetweenEnginesTest {
     restart(to, files);
 
     assertKnows(to, built, id);
-    assertThat(loads(to) - before).isEqualTo(1);
+    assertThat(KeptImages.loads(ENGINES.get(to)) - before).isEqualTo(1);
     restart(from, files);
     ENGINES.get(from).docker("image", "prune", "-af").orFail();
     assertKnows(from, built, built.getId());
@@ -301,15 +281,15 @@ class ImagesBetweenEnginesTest {
   @Test
   void damagedCopyIsNotLoadedAgainAndAgain() throws IOException {
     ImageDescription built = buildApp("a");
-    Files.writeString(retain("a", built.getId(), files("damaged")), "no archive");
+    Files.writeString(KeptImages.retain(ENGINES.get("a"), built.getId(), files("damaged")), "no archive");
     restart("b", files("damaged"));
-    long before = loads("b");
+    long before = KeptImages.loads(ENGINES.get("b"));
 
     for (int query = 0; query < 3; query++) {
       assertThat(nodes.describe("b", built.getId(), true).getId()).isEmpty();
     }
 
-    assertThat(loads("b") - before).isEqualTo(1);
+    assertThat(KeptImages.loads(ENGINES.get("b")) - before).isEqualTo(1);
   }
 
   @ParameterizedTest
@@ -317,30 +297,21 @@ class ImagesBetweenEnginesTest {
   @Needs("restic")
   void backupIsRestoredIntoANewEngine(String from, String to) throws IOException {
     ImageDescription built = buildApp(from);
-    Restic restic = new Restic(BackupTarget.newBuilder().setName("offsite").setPassword("hush")
-        .setRepository(directory.path().resolve("backups" + images).toString()).build(), Restic.Directories.NONE);
-    restic.run("init");
+    Restic restic = KeptImages.newRepository(directory.path().resolve("backups" + images));
     VolumeStepCall.Builder call = VolumeStepCall.newBuilder().setVolume("image" + images);
     call.getImageBuilder().setName("myapp:1").setReference("myapp:1@" + built.getDigest());
     call.getRunBuilder().setStep(Step.SAVE);
-    runStep(from, call.build(), restic);
-    long before = loads(to);
+    KeptImages.runBackupStep(ENGINES.get(from), files(from), call.build(), restic);
+    long before = KeptImages.loads(ENGINES.get(to));
 
     call.getRunBuilder().setStep(Step.FETCH);
-    runStep(to, call.build(), restic);
-    runStep(to, call.build(), restic);
+    KeptImages.runBackupStep(ENGINES.get(to), files(to), call.build(), restic);
+    KeptImages.runBackupStep(ENGINES.get(to), files(to), call.build(), restic);
+    restart(to, files(to));
 
     nodes.sources = List.of();
     assertKnows(to, built, runResolved(to, built));
-    assertThat(loads(to) - before).isEqualTo(1);
-  }
-
-  private void runStep(String node, VolumeStepCall call, Restic restic) throws IOException {
-    try (var client = new io.swarmd.agent.docker.engine.Engine(ENGINES.get(node).address());
-        ImageExchange exchange = new ImageExchange(client, files(node))) {
-      new ImageSnapshots(exchange).run(call, restic);
-    }
-    restart(node, files(node));
+    assertThat(KeptImages.loads(ENGINES.get(to)) - before).isEqualTo(1);
   }
 
   /** The last node never talks to the first. */
