@@ -156,7 +156,7 @@ final class ServiceAdvice {
     Optional<Service> helper = view.all(Table.SERVICE).stream().filter(ExecJob::runsHelper).findFirst();
     if (helper.isPresent()) {
       return Stream.concat(wrong, Stream.of("remove the service ofelia, as managers run its job-exec labels themselves; it runs "
-          + "them until then" + zoneAdvice(helper.get())));
+          + "those of its own node until then" + zoneAdvice(helper.get())));
     }
     return mayRunOnEngines(service, view) ? Stream.concat(wrong, Stream.of(
         "keep a task on a node that runs swarmd: the commands of ofelia's labels cannot run in tasks on stock Docker Engines"))

@@ -65,9 +65,6 @@ final class ExecJobTable {
   }
 
   private static String next(Service service, ExecJob job, ScheduledCommand last, Instant now) {
-    if (last.getTimes().getLeftToHelper()) {
-      return "left to ofelia";
-    }
     return EffectiveService.isStopped(service.getSpec()) ? "stopped"
         : PlannedTimes.of(last.getTimes(), job.schedule(), now).next()
         .map(time -> time.atOffset(ZoneOffset.UTC).toString()).orElse("never");

@@ -8,9 +8,11 @@ import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.TaskCommand;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -51,9 +53,15 @@ public record ExecJob(String name, Schedule schedule, TaskCommand command, boole
     return ThirdPartyProgram.OFELIA.runsAs(service);
   }
 
-  /** Whether a standalone ofelia runs the task's jobs. It sees only containers of its own node, and only their own labels. */
-  public static boolean isRunByContainer(Task task, Node node) {
-    return ThirdPartyProgram.OFELIA.runsOn(node)
+  /**
+   * Whether ofelia runs the task's jobs. It sees only containers of its own node, and only their own labels.
+   *
+   * @param neighbors the tasks of that node
+   */
+  public static boolean isRunByOfelia(Task task, Node node, Collection<Task> neighbors) {
+    boolean runsAsTask = neighbors.stream().anyMatch(other -> other.getStatus().getState() == TaskState.RUNNING
+        && ThirdPartyProgram.OFELIA.isIn(other.getSpec().getContainer().getImage()));
+    return (runsAsTask || ThirdPartyProgram.OFELIA.runsOn(node))
         && Boolean.parseBoolean(task.getSpec().getContainer().getLabelsOrDefault(ENABLED, ""));
   }
 

@@ -17,7 +17,6 @@ import io.swarmd.model.rollout.TaskRole;
 import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.schedule.ExecRuns;
 import io.swarmd.model.schedule.PlannedTimes;
-import io.swarmd.model.schedule.ThirdPartyProgram;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
@@ -68,8 +67,6 @@ public final class ExecJobs extends Reconciler<String> {
   private final Map<String, List<Run>> claimed = new HashMap<>();
   private final Map<String, List<Run>> running = new HashMap<>();
   private final Map<String, List<Ended>> ended = new HashMap<>();
-  /** Gets no changes of nodes: a standalone ofelia runs only the jobs of its node, which {@link #claim} considers. */
-  private final ThirdPartyController ofelia = new ThirdPartyController(ThirdPartyProgram.OFELIA, ExecJobs::hasJobs);
 
   public ExecJobs(TaskCommands commands) {
     this.commands = commands;
@@ -88,14 +85,13 @@ public final class ExecJobs extends Reconciler<String> {
 
   @Override
   public boolean isWokenBy(Change<?> change, StoreView after) {
-    return ofelia.isChangedBy(change);
+    return change.wasOrIs(Service.class, ExecJobs::hasJobs);
   }
 
   /** Commands that were sent keep running when the clock is set, so they are kept. */
   @Override
   protected void restart(StoreView view, Instant now) {
     claimed.clear();
-    ofelia.clear();
     super.restart(view, now);
     view.find(Index.RESOURCE_BY_KIND, Index.kindKey(ExecRuns.EXTENSION.getAnnotations().getName()))
         .forEach(stored -> ExecRuns.serviceId(stored).ifPresent(this::enqueue));
@@ -103,8 +99,7 @@ public final class ExecJobs extends Reconciler<String> {
 
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
-    ofelia.update(change).forEach(this::enqueue);
-    if (change.wasOrIs(Service.class, ExecJobs::hasJobs)) {
+    if (isWokenBy(change, after)) {
       enqueue(change.id());
     }
   }
@@ -142,9 +137,6 @@ public final class ExecJobs extends Reconciler<String> {
   }
 
   private ScheduledCommand planned(Service service, ExecJob job, ScheduledCommand.Builder command, StoreView view, Instant now) {
-    if (ofelia.isRunning()) {
-      return command.setTimes(PlannedTimes.LEFT_TO_HELPER).build();
-    }
     if (EffectiveService.isStopped(service.getSpec())) {
       return command.clearTimes().build();
     }
@@ -163,7 +155,7 @@ public final class ExecJobs extends Reconciler<String> {
         .filter(task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING)
         .filter(task -> TaskRole.of(service, task).getsTraffic())
         .filter(task -> node(task, view).getStatus().getState() != NodeStatus.State.DOWN).toList();
-    Optional<Task> taken = up.stream().filter(task -> ExecJob.isRunByContainer(task, node(task, view))).findFirst();
+    Optional<Task> taken = up.stream().filter(task -> isRunByOfelia(task, view)).findFirst();
     if (taken.isPresent()) {
       command.setEnd(error("left to the ofelia container on " + NodeName.of(node(taken.get(), view))));
       return;
@@ -190,6 +182,10 @@ public final class ExecJobs extends Reconciler<String> {
     command.setTask(TaskName.of(chosen.get()));
     claimed.computeIfAbsent(service.getId(), id -> new ArrayList<>())
         .add(new Run(service.getId(), job.name(), command.getStarted(), chosen.get().getId(), request.build()));
+  }
+
+  private static boolean isRunByOfelia(Task task, StoreView view) {
+    return ExecJob.isRunByOfelia(task, node(task, view), view.find(Index.TASK_BY_NODE, task.getNodeId()));
   }
 
   private static Node node(Task task, StoreView view) {

@@ -191,10 +191,19 @@ class ExecJobsTest {
   }
 
   @Test
-  void ignoresLabelsWhileOfeliaRunsOrServiceIsStopped() {
+  void aServiceOfOfeliaKeepsOnlyTheJobsOfItsNode() {
+    Service ofelia = TestObjects.withImage(TestObjects.replicated("helper", 1), "mcuadros/ofelia");
+    rig.given(ofelia, TestObjects.running(ofelia, "h1", 1, "n2"));
+    given(node("n1", "docker"), node("n2", "docker"));
+    rig.pass(HOUR);
+    assertThat(sent).isEmpty();
+    rig.write(tx -> tx.delete(Table.TASK, "t2")).pass(HOUR);
+    assertThat(sent).hasSize(1);
+  }
+
+  @Test
+  void ignoresLabelsWhileServiceIsStopped() {
     given();
-    rig.create(TestObjects.withImage(TestObjects.replicated("helper", 1), "mcuadros/ofelia")).pass(HOUR.plusMinutes(5));
-    rig.write(tx -> tx.delete(Table.SERVICE, "helper")).pass(Duration.ofMinutes(5));
     label("swarmd.stopped", "true");
     rig.pass(HOUR);
     label("swarmd.stopped", "false");
