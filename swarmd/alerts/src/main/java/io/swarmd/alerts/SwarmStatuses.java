@@ -1,5 +1,6 @@
 package io.swarmd.alerts;
 
+import io.swarmd.api.ManagerStatus;
 import io.swarmd.api.Node;
 import io.swarmd.api.Task;
 import io.swarmd.api.Volume;
@@ -60,11 +61,18 @@ final class SwarmStatuses {
     return Stream.of(ofManagers(view, managers).stream(),
             nodes.stream().flatMap(node -> ManagerStatuses.of(node).stream()),
         ProblemRules.ofUpgrade(nodes).map(problem -> StateName.INCOMPLETE.of(problem, NextStep.UPGRADE_NODES.text())).stream(),
-        NetworkStatuses.of(nodes, visible.all(Table.NETWORK)),
+        NetworkStatuses.of(withManagerAddresses(nodes, managers), visible.all(Table.NETWORK)),
         EncryptionStatuses.of(nodes),
         PathProblems.of(nodes).stream()
             .map(problem -> StateName.UNREACHABLE.of(problem, NextStep.CHECK_PATHS.text())))
         .flatMap(statuses -> statuses);
+  }
+
+  /** Stored nodes lack them, and a published port may be a manager's own. */
+  private static List<Node> withManagerAddresses(Collection<Node> nodes, List<ManagerGroup.Member> managers) {
+    return nodes.stream().map(node -> managers.stream().filter(member -> member.nodeId().equals(node.getId())).findFirst()
+        .map(member -> node.toBuilder().setManagerStatus(ManagerStatus.newBuilder().setAddr(member.address())).build())
+        .orElse(node)).toList();
   }
 
   private static Optional<ObjectStatus> ofManagers(StoreView view, List<ManagerGroup.Member> managers) {

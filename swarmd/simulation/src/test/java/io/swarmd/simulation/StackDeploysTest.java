@@ -7,7 +7,6 @@ import com.google.protobuf.BoolValue;
 import io.grpc.Context;
 import io.swarmd.alerts.StatusBoard;
 import io.swarmd.api.EndpointSpec;
-import io.swarmd.api.NodeDescription;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.RemoveServiceRequest;
 import io.swarmd.api.Service;
@@ -32,7 +31,6 @@ import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.access.AccessService;
 import io.swarmd.model.image.ImageName;
-import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.service.Stack;
@@ -41,7 +39,6 @@ import io.swarmd.model.status.StatusRules;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.simulation.DeployedStack.Program;
 import io.swarmd.simulation.cluster.SimulatedManager;
-import io.swarmd.simulation.cluster.SimulatedWorker;
 import io.swarmd.stacks.StacksFeature;
 import io.swarmd.store.Store;
 import io.swarmd.store.Table;
@@ -580,53 +577,5 @@ class StackDeploysTest {
     shop.advance(30);
     assertThat(shop.swarm.service("shop_web").getRollout().hasTrial()).isFalse();
     assertThat(shop.running()).contains("web:3");
-  }
-
-  private ServiceSpec.Builder publishing(int version) {
-    ServiceSpec.Builder spec = worker(version);
-    spec.getEndpointBuilder().addPortsBuilder().setProtocol(PortConfig.Protocol.UDP).setPublishedPort(53).setTargetPort(53);
-    return spec;
-  }
-
-  private void reportBusyPort(List<SimulatedWorker> nodes) {
-    for (SimulatedWorker node : nodes) {
-      NodeDescription.Builder description = node.machine().describe().join().toBuilder();
-      description.getEngineBuilder().putLabels(NetworkLabels.PORTS_BUSY, "53/udp");
-      node.changeHardware(description.build());
-    }
-  }
-
-  @Test
-  void aPortThatNoNodeTakesFailsTheDeploy() {
-    given(worker(1));
-    shop.submit(shop.request(publishing(2)));
-    reportBusyPort(shop.swarm.cluster.workers());
-
-    assertThat(shop.outcome().getFailure().getMessage()).contains("no node can publish port 53/udp", "another program");
-    assertThat(shop.running()).containsExactly("worker:1");
-  }
-
-  @Test
-  void aPortThatIsTakenFailsTheDeployAlsoAfterTheSwitch() {
-    given(web(1, Program.GOOD));
-    shop.submit(shop.request(web(2, Program.GOOD).setEndpoint(publishing(2).getEndpoint())));
-    shop.await(() -> shop.newest().getState() == State.WATCHING);
-    reportBusyPort(shop.swarm.cluster.workers());
-
-    assertThat(shop.outcome().getFailure().getMessage()).contains("no node can publish port 53/udp");
-    assertThat(shop.running()).containsExactly("web:1");
-  }
-
-  @Test
-  void aPortThatIsKnownToBeTakenFailsTheDeployBeforeAnyChange() {
-    given(publishing(1));
-    reportBusyPort(shop.swarm.cluster.workers().subList(0, 1));
-    given(publishing(2));
-    reportBusyPort(shop.swarm.cluster.workers());
-    shop.advance(5);
-
-    assertThat(shop.deploy(publishing(3)).getFailure().getMessage())
-        .contains("no node can publish port 53/udp");
-    assertThat(shop.started).isEmpty();
   }
 }

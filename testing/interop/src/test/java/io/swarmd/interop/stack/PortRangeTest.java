@@ -152,4 +152,12 @@ class PortRangeTest {
     deploy("busy", "4790:" + FIRST).orFail();
     await("the other port answers").atMost(Swarm.PATIENCE).until(() -> allNodesAnswer("4790"));
   }
+
+  @Test
+  void statusNamesTheManagersOwnPort() {
+    machines.running().docker("service", "create", "--detach", "--publish", Swarmd.PORT + ":80", "host", "sleep", "1000")
+        .orFail();
+
+    awaitStatus("node m1", "4242/tcp: in use by swarmd's manager API");
+  }
 }
