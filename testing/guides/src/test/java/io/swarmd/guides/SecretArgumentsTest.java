@@ -4,7 +4,6 @@ import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.testtools.Checkout;
-import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.Ports;
 import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
@@ -15,11 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Starts daemons with the launchers of the packages and the image, and reads what {@code ps} would. */
-@Needs("tini")
+/** Starts daemons with the launcher, which the packages and the image use too, and reads what {@code ps} would. */
+@Tag("longer")
 class SecretArgumentsTest {
 
   @TempDir private Path directory;
@@ -35,11 +35,7 @@ class SecretArgumentsTest {
   }
 
   private Process start(String name, int port, String... flags) throws IOException {
-    return startWith("bin/swarmd", name, port, flags);
-  }
-
-  private Process startWith(String script, String name, int port, String... flags) throws IOException {
-    List<String> command = new ArrayList<>(List.of(Checkout.file(script).toString(), "--state-dir", name,
+    List<String> command = new ArrayList<>(List.of(Checkout.file("bin/swarmd").toString(), "--state-dir", name,
         "--listen-control-api", directory.resolve(name + ".sock").toString(), "--listen-remote-api", "127.0.0.1:" + port,
         "--hostname", name, "--executor", "process", "--data-path-addr", "none"));
     command.addAll(List.of(flags));
@@ -65,7 +61,7 @@ class SecretArgumentsTest {
 
   private static void assertHidden(String secret, Process daemon) throws IOException {
     assertThat(secret).startsWith("SWM");
-    assertThat(read(daemon.toHandle(), "cmdline")).contains("--state-dir");
+    assertThat(read(daemon.toHandle(), "cmdline")).contains("io.swarmd.swarmd.Main");
     for (ProcessHandle process : Stream.concat(Stream.of(daemon.toHandle()), daemon.descendants()).toList()) {
       assertThat(read(process, "cmdline").contains(secret)).as("in the arguments of %s", process.info()).isFalse();
       assertThat(read(process, "environ").contains(secret)).as("in the environment of %s", process.info()).isFalse();
@@ -93,8 +89,7 @@ class SecretArgumentsTest {
     Files.writeString(directory.resolve("key"), key);
     swarmctl("cluster", "backup", "-o", "backup", "--restore-key-file", "key");
 
-    Process worker =
-        startWith("bin/swarmd-with-init", "w1", Ports.free(), "--join-addr", "127.0.0.1:" + port, "--join-token", token);
+    Process worker = start("w1", Ports.free(), "--join-addr", "127.0.0.1:" + port, "--join-token", token);
     awaitReady("w1");
     swarmctl("service", "create", "--name", "task", "--constraint", "node.role==worker", "host", "sleep", "1000");
     await("the task runs")
