@@ -39,9 +39,11 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class InstalledSwarmTest {
 
-  private static final Machine MANAGER = new Machine(1, Map.of("KIND", "container"));
-  private static final Machine WORKER = new Machine(2, Map.of("KIND", "container"));
-  private static final Machine PLAIN = new Machine(3, Map.of("KIND", "container", "WITHOUT", Machine.NO_DOCKER));
+  /** Private, so that firewalls see plain VXLAN. {@link BareServersTest} has public addresses. */
+  private static final String NET = "192.168.100";
+  private static final Machine MANAGER = new Machine(1, Map.of("KIND", "container", "NET", NET));
+  private static final Machine WORKER = new Machine(2, Map.of("KIND", "container", "NET", NET));
+  private static final Machine PLAIN = new Machine(3, Map.of("KIND", "container", "NET", NET, "WITHOUT", Machine.NO_DOCKER));
   /** Far less than the minute between two reconciliations. */
   private static final Duration REPAIR_TIMEOUT = Duration.ofSeconds(20);
   private static final String RESTORED = "another program has changed this node's network";
@@ -83,7 +85,7 @@ class InstalledSwarmTest {
       docker stack deploy -d -c compose.yaml shop
       """;
   private static final String PROCESS = "pid=$(pgrep -of '^busybox httpd -p 80')\n";
-  private static final String EGRESS = PROCESS + "nsenter -t $pid -n curl -sSf -m 2 198.51.100.2:8080";
+  private static final String EGRESS = PROCESS + "nsenter -t $pid -n curl -sSf -m 2 192.168.100.2:8080";
 
   private static Path today;
   private static boolean failed;
@@ -140,7 +142,7 @@ class InstalledSwarmTest {
 
   private static void join(Machine machine) {
     // The command exits after 20 s, and the node continues joining.
-    machine.attempt("docker swarm join --token " + MANAGER.run("docker swarm join-token -q worker") + " 198.51.100.2:2377");
+    machine.attempt("docker swarm join --token " + MANAGER.run("docker swarm join-token -q worker") + " 192.168.100.2:2377");
     machine.awaitSuccess("docker info | grep 'Swarm: active'");
   }
 
@@ -156,7 +158,7 @@ class InstalledSwarmTest {
   private void withoutLostCalls(Runnable work) throws IOException {
     Path calls = directory.resolve("calls");
     Process caller = Machine.script("switch", "bash", "-c",
-        "while [ -d " + directory + " ]; do curl -sSf -m 10 198.51.100.2:8080 || date +%T; sleep 0.1; done")
+        "while [ -d " + directory + " ]; do curl -sSf -m 10 192.168.100.2:8080 || date +%T; sleep 0.1; done")
         .redirectErrorStream(true).redirectOutput(calls.toFile()).start();
     try {
       await("both tasks answer").atMost(Machine.TIMEOUT).until(() -> Files.readAllLines(calls).containsAll(List.of("m1", "m2")));
@@ -216,22 +218,22 @@ class InstalledSwarmTest {
         /usr/libexec/docker/cli-plugins/docker-deploy docker-cli-plugin-metadata | grep SchemaVersion
         """ + SERVER + CONTEXT);
     each(machine -> machine.run("ufw allow 22/tcp; ufw --force enable"), MANAGER, PLAIN);
-    Output closed = PLAIN.attempt("swarmd check --join-addr 198.51.100.2");
+    Output closed = PLAIN.attempt("swarmd check --join-addr 192.168.100.2");
     assertThat(closed.succeeded()).isFalse();
     assertThat(closed.text()).contains("WARN  Engine", "FAIL  firewall   ufw blocks port 4789/udp", "2377 cannot be reached");
 
     each(machine -> machine.run(fixes(closed.text(), "ufw")), MANAGER, PLAIN);
     join(PLAIN);
     MANAGER.run("swarmctl service create --name plain --constraint node.hostname==m3 --publish 8070:80 --stop-signal SIGUSR1 "
-        + "host busybox sh /srv/server http://198.51.100.2:8080");
+        + "host busybox sh /srv/server http://192.168.100.2:8080");
     awaitTasks(4);
 
     PLAIN.awaitResponse(8070, Machine.TIMEOUT);
     MANAGER.awaitResponse(8070, REPAIR_TIMEOUT);
     PLAIN.awaitResponse(8090, REPAIR_TIMEOUT);
     PLAIN.run(EGRESS);
-    assertThat(PLAIN.run("swarmd check")).contains("ufw allows the ports", "packets of 1500 bytes reach 198.51.100.2",
-        "overlay traffic gets to 198.51.100.2 and back", "overlay traffic gets to 198.51.100.3 and back");
+    assertThat(PLAIN.run("swarmd check")).contains("ufw allows the ports", "packets of 1500 bytes reach 192.168.100.2",
+        "overlay traffic gets to 192.168.100.2 and back", "overlay traffic gets to 192.168.100.3 and back");
     assertThat(PLAIN.log()).doesNotContain("SWARMD_FLAGS");
   }
 
@@ -274,7 +276,7 @@ class InstalledSwarmTest {
   /** The commands that {@code swarmd check} has printed for a firewall. */
   private static String fixes(String findings, String program) {
     return findings.lines().filter(line -> line.contains("nodes: " + program)).map(line -> line.substring(line.indexOf(program)))
-        .collect(Collectors.joining("\n")).replace("SUBNET", "198.51.100.0/24");
+        .collect(Collectors.joining("\n")).replace("SUBNET", "192.168.100.0/24");
   }
 
   private static long restorations(Machine machine) {
@@ -301,7 +303,7 @@ class InstalledSwarmTest {
   void firewalldNeedsOnlyThePortsOfNodes() {
     PLAIN.run("ufw disable; systemctl enable --now firewalld");
     String closed = PLAIN.attempt("swarmd check").text();
-    assertThat(closed).contains("firewalld blocks port 4789/udp", "overlay traffic does not get to 198.51.100.2");
+    assertThat(closed).contains("firewalld blocks port 4789/udp", "overlay traffic does not get to 192.168.100.2");
     PLAIN.run(fixes(closed, "firewall-cmd"));
 
     MANAGER.awaitResponse(8070, REPAIR_TIMEOUT);

@@ -81,7 +81,7 @@ record Machine(int number, Map<String, String> settings) {
   }
 
   String address() {
-    return "198.51.100." + (number + 1);
+    return settings.getOrDefault("NET", "198.51.100") + "." + (number + 1);
   }
 
   private ProcessBuilder command(String verb, String... arguments) {
