@@ -177,6 +177,7 @@ final class NetworkReconciler {
   void restoreSaved() {
     saved.filter(_ -> received == ClusterNetworks.NOTHING).flatMap(SavedNetworks::load).ifPresent(snapshot -> {
       log.info("no manager responds, using the saved network state");
+      BestEffort.of("restore the key of the tunnel", tunnel::restoreKey);
       configure(snapshot.node());
       down.addStopped(snapshot.state(), node.getId(), id -> tasks.get(id).isPresent() || adoption.isMissing(id));
       ClusterNetworks known = snapshot.state();

@@ -234,7 +234,7 @@ public final class NodeNetworks implements TaskNetworks {
     loop.execute(() -> reconciler.update(message));
   }
 
-  /** Keeps the managers' state in a file, for {@link #restore}, and next to it which peers get encrypted traffic. */
+  /** Keeps the managers' state in a file, for {@link #restore}, and next to it the tunnel's key and the peers that use it. */
   public void saveIn(Path file) {
     saveIn(file, List::of);
   }
@@ -242,6 +242,7 @@ public final class NodeNetworks implements TaskNetworks {
   /** @param proxyItems supplies the routes that the file omits because of their keys */
   public void saveIn(Path file, Supplier<List<NetworkChange>> proxyItems) {
     loop.execute(() -> {
+      tunnel.saveKeyIn(file.resolveSibling("tunnel-key"));
       encryption.saveIn(file.resolveSibling("encrypted-peers"), Files.exists(file));
       reconciler.saveIn(new SavedNetworks(file, loop), proxyItems);
     });

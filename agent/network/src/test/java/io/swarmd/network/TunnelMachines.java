@@ -99,12 +99,14 @@ abstract class TunnelMachines {
   /** @param outside the value of {@code --tunnel-addr} */
   NodeNetworks node(int number, Kernel kernel, IpAddress own, IpAddress seen, String outside) {
     kernels.put(number, kernel);
+    var _ = savedState(number).getParent().toFile().mkdir();
     starts.put(number, () -> {
       NetworkServices helpers = recorder.helpers();
       TunnelSettings tunnel = new TunnelSettings(
           wireGuard, TunnelSettings.DEFAULT_PORT, () -> outside, directory.resolve("tunnel" + number));
       NodeNetworks node = machines.start(number, kernels.get(number),
           new NetworkServices(helpers.names(), helpers.ports(), helpers.outside(), helpers.listener(), tunnel), own);
+      node.saveIn(savedState(number));
       nodes.put(number, node);
       managers.add(number, node, own, seen);
     });
@@ -112,7 +114,11 @@ abstract class TunnelMachines {
     return nodes.get(number);
   }
 
-  /** Restarts a machine. Its tasks and its key are gone. */
+  Path savedState(int number) {
+    return directory.resolve("worker" + number).resolve("networks");
+  }
+
+  /** Restarts a machine. Its tasks and its interfaces are gone. */
   void reboot(int number) {
     nodes.get(number).close();
     kernels.get(number).names(new KernelNames(machines.id(number)).nodePrefix()).forEach(kernels.get(number)::delete);

@@ -11,6 +11,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -65,6 +68,24 @@ class TunnelTrafficTest extends TunnelMachines {
       pings.awaitMore(20);
       assertInterruptedLessThan(pings, Duration.ofMillis(500));
     }
+  }
+
+  @Test
+  @Tag("encrypted-networks-33")
+  void trafficResumesAfterARebootWithoutManagers() throws Exception {
+    connect(ENCRYPTED);
+    managers.setPaused(true);
+    Path key = savedState(1).resolveSibling("tunnel-key");
+
+    reboot(1);
+    nodes.get(1).restore();
+    NetworkNamespace again = run(5, 1, ENCRYPTED);
+
+    awaitResponse(again, ENCRYPTED, 6, Duration.ofSeconds(10));
+    awaitResponse(other, ENCRYPTED, 5, Duration.ofSeconds(10));
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(key))).isEqualTo("rw-------");
+    nodes.get(1).erase();
+    assertThat(key).doesNotExist();
   }
 
   @Test

@@ -21,6 +21,7 @@ import io.swarmd.network.overlay.Uplinks.Uplink;
 import io.swarmd.network.rules.Chain;
 import io.swarmd.network.rules.RuleTable;
 import io.swarmd.network.state.ClusterNetworks;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -75,6 +76,7 @@ public final class NodeTunnel implements AutoCloseable {
   private final IntSupplier mtu;
   private final Runnable changed;
   private final LastReport lastReport;
+  private Optional<SavedKey> savedKey = Optional.empty();
   private Optional<NetworkNamespace> inside = Optional.empty();
   private Optional<TunnelPeers> peers = Optional.empty();
   private ReachabilityDetector reachability = new ReachabilityDetector(Set.of());
@@ -213,6 +215,33 @@ public final class NodeTunnel implements AutoCloseable {
     }
   }
 
+  /** Keeps the key that the managers have distributed in a file, for {@link #restoreKey}. */
+  public void saveKeyIn(Path file) {
+    savedKey = Optional.of(new SavedKey(file, nodeId));
+  }
+
+  /**
+   * Returns to the key that other nodes know, because no manager can distribute a new one. Otherwise a new key is better after a
+   * reboot: it makes peers drop their sessions at once, which takes those behind NAT up to three minutes.
+   */
+  public void restoreKey() {
+    Optional<byte[]> key = savedKey.flatMap(file -> file.load(addresses(kernel.own().read())));
+    if (key.isPresent() && peers.isPresent()) {
+      peers.get().device().setPrivateKey(key.get());
+      writeReport();
+    }
+  }
+
+  private void saveKey() {
+    if (isKeyDistributed()) {
+      savedKey.ifPresent(file -> file.save(peers.orElseThrow().device(), plan.own().getDataAddress()));
+    }
+  }
+
+  private boolean isKeyDistributed() {
+    return peers.orElseThrow().device().publicKey().bytes().equals(plan.own().getTunnel().getPublicKey());
+  }
+
   /** Sets the peers on the internet, for the next {@link #update}. */
   public void setPublicPeers(PublicPeers latest) {
     publicPeers = latest;
@@ -242,6 +271,7 @@ public final class NodeTunnel implements AutoCloseable {
       if (mtu.getAsInt() > INTERNET_MTU) {
         configureLink();
       }
+      saveKey();
     }
   }
 
@@ -263,6 +293,7 @@ public final class NodeTunnel implements AutoCloseable {
       inside.orElseThrow().links();
       repaired = peers.get().repair(environment.now());
       checkReachability();
+      saveKey();
     } catch (KernelException gone) {
       log.warn("recreating the unresponsive WireGuard interface: {}", gone.getMessage());
       open();
@@ -273,7 +304,7 @@ public final class NodeTunnel implements AutoCloseable {
 
   private void checkReachability() {
     // Peers respond only while they accept this node's key.
-    if (peers.orElseThrow().device().publicKey().bytes().equals(plan.own().getTunnel().getPublicKey())) {
+    if (isKeyDistributed()) {
       Map<String, PeerStatus> found = peers.get().found();
       found.keySet().removeIf(id -> !state.isReady(id) || !plan.isUsed(state.nodes().get(id)));
       reachability.check(Duration.ofNanos(environment.monotonicNanos()), found, peers.get().wanted(), relays());
@@ -330,6 +361,7 @@ public final class NodeTunnel implements AutoCloseable {
 
   /** Removes the interface, and with it this node's key. */
   public void erase() {
+    savedKey.ifPresent(SavedKey::delete);
     closeDevice();
     inside.ifPresent(place -> settings.wireGuard().orElseThrow().remove(place, LINK));
     uplink = Optional.empty();

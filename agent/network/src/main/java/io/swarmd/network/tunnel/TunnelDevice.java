@@ -4,13 +4,18 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The WireGuard interface of this node. Only the interface has the private key. Its packets to other nodes leave through the
- * node's own network namespace, while the interface itself is in another. Methods block and throw
+ * The WireGuard interface of this node. Its packets to other nodes leave through the node's own network namespace, while the
+ * interface itself is in another. Methods block and throw
  * {@link io.swarmd.network.kernel.KernelException}. Not thread-safe.
  */
 public interface TunnelDevice extends AutoCloseable {
 
   PublicKey publicKey();
+
+  byte[] privateKey();
+
+  /** Replaces the key pair. A different one ends all sessions. */
+  void setPrivateKey(byte[] key);
 
   /** Returns the UDP port on which the interface receives. */
   int port();

@@ -72,9 +72,9 @@ public final class FakeWireGuard implements WireGuard {
 
     private final NetworkNamespace inside;
     private final String link;
-    private final PublicKey publicKey;
     private final int port;
     private final Map<PublicKey, PeerStatus> peers = new LinkedHashMap<>();
+    private PublicKey publicKey;
     private int changes;
 
     private Device(NetworkNamespace inside, String link, PublicKey publicKey, int port) {
@@ -87,6 +87,17 @@ public final class FakeWireGuard implements WireGuard {
     @Override
     public PublicKey publicKey() {
       return publicKey;
+    }
+
+    /** Both keys are the same here. */
+    @Override
+    public byte[] privateKey() {
+      return publicKey.bytes().toByteArray();
+    }
+
+    @Override
+    public void setPrivateKey(byte[] key) {
+      publicKey = new PublicKey(ByteString.copyFrom(key));
     }
 
     @Override

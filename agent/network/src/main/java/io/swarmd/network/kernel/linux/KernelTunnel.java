@@ -48,8 +48,8 @@ final class KernelTunnel implements TunnelDevice {
   private final NetlinkSocket socket;
   private final int family;
   private final String link;
-  private final PublicKey publicKey;
   private final int port;
+  private PublicKey publicKey;
 
   private KernelTunnel(NetlinkSocket socket, int family, String link, PublicKey publicKey, int port) {
     this.socket = socket;
@@ -73,11 +73,15 @@ final class KernelTunnel implements TunnelDevice {
     }
     response.check("set the port of the WireGuard interface " + link);
     PublicKey key = key(socket, family, link).orElseGet(() -> {
-      socket.get(message(family, SET, Message.ACKNOWLEDGE, link).attribute(PRIVATE_KEY, TunnelKeys.newPrivateKey()),
-          data -> { }).check("set the key of the WireGuard interface " + link);
+      setKey(socket, family, link, TunnelKeys.newPrivateKey());
       return key(socket, family, link).orElseThrow();
     });
     return new KernelTunnel(socket, family, link, key, port);
+  }
+
+  private static void setKey(NetlinkSocket socket, int family, String link, byte[] privateKey) {
+    socket.get(message(family, SET, Message.ACKNOWLEDGE, link).attribute(PRIVATE_KEY, privateKey), data -> { })
+        .check("set the key of the WireGuard interface " + link);
   }
 
   /** Returns the public key. Only the first part of a response has it. */
@@ -89,6 +93,19 @@ final class KernelTunnel implements TunnelDevice {
   @Override
   public PublicKey publicKey() {
     return publicKey;
+  }
+
+  @Override
+  public byte[] privateKey() {
+    return dump(socket, family, link, attributes -> attributes.has(PRIVATE_KEY)
+        ? Optional.of(attributes.raw(PRIVATE_KEY)) : Optional.<byte[]>empty()).getFirst()
+        .orElseThrow(() -> new KernelException("the WireGuard interface " + link + " has no key", 0));
+  }
+
+  @Override
+  public void setPrivateKey(byte[] key) {
+    setKey(socket, family, link, key);
+    publicKey = TunnelKeys.publicKey(key);
   }
 
   @Override

@@ -39,8 +39,8 @@ final class WireGuardGoTunnel implements TunnelDevice {
   private static final String END = "\n\n";
 
   private final String name;
-  private final PublicKey publicKey;
   private final int port;
+  private PublicKey publicKey;
 
   private WireGuardGoTunnel(String name, PublicKey publicKey, int port) {
     this.name = name;
@@ -79,17 +79,32 @@ final class WireGuardGoTunnel implements TunnelDevice {
       }
       check(errno, "set the port");
     }
-    byte[] key = found.first("private_key").map(HexFormat.of()::parseHex).orElseGet(() -> {
+    byte[] key = found.privateKey().orElseGet(() -> {
       byte[] generated = TunnelKeys.newPrivateKey();
-      check(set(name, "private_key=" + HexFormat.of().formatHex(generated) + "\n"), "set the key");
+      setKey(name, generated);
       return generated;
     });
     return new WireGuardGoTunnel(name, TunnelKeys.publicKey(key), port);
   }
 
+  private static void setKey(String name, byte[] privateKey) {
+    check(set(name, "private_key=" + HexFormat.of().formatHex(privateKey) + "\n"), "set the key");
+  }
+
   @Override
   public PublicKey publicKey() {
     return publicKey;
+  }
+
+  @Override
+  public byte[] privateKey() {
+    return get(name).getFirst().privateKey().orElseThrow(() -> new KernelException("wireguard-go has no key", 0));
+  }
+
+  @Override
+  public void setPrivateKey(byte[] key) {
+    setKey(name, key);
+    publicKey = TunnelKeys.publicKey(key);
   }
 
   @Override
@@ -139,6 +154,10 @@ final class WireGuardGoTunnel implements TunnelDevice {
 
     Optional<String> first(String key) {
       return lines.getOrDefault(key, List.of()).stream().findFirst();
+    }
+
+    Optional<byte[]> privateKey() {
+      return first("private_key").map(HexFormat.of()::parseHex);
     }
 
     private long number(String key) {

@@ -74,6 +74,22 @@ class KernelWireGuardTest {
   }
 
   @Test
+  void aKeyMovesToANewInterface() {
+    byte[] privateKey;
+    PublicKey publicKey;
+    try (TunnelDevice tunnel = wireGuard.open(own, inside, "wg0", PORT)) {
+      privateKey = tunnel.privateKey();
+      publicKey = tunnel.publicKey();
+    }
+    wireGuard.remove(inside, "wg0");
+    try (TunnelDevice tunnel = wireGuard.open(own, inside, "wg0", PORT)) {
+      tunnel.setPrivateKey(privateKey);
+
+      assertThat(tunnel.publicKey()).isEqualTo(publicKey).isEqualTo(TunnelKeys.publicKey(created().privateKey));
+    }
+  }
+
+  @Test
   void anExistingOneKeepsItsKeyAndPeers() {
     PublicKey first;
     TunnelPeer peer = new TunnelPeer(key(1), Optional.empty(), false, Set.of(address(1)));
