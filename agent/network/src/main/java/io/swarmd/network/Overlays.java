@@ -154,7 +154,12 @@ final class Overlays {
   private boolean updateFilter() {
     return state == ClusterNetworks.NOTHING || BestEffort.of("accept VXLAN only from nodes", () -> filter.update(
         byId.values().stream().map(LocalOverlay::settings).toList(), paths.underlay().current().address(),
-        state.nodes().values().stream().flatMap(node -> IpAddress.parse(node.getDataAddress()).stream()).toList()));
+        dataAddresses(_ -> true), dataAddresses(paths.tunnel().publicPeers()::acceptsClearText)));
+  }
+
+  private List<IpAddress> dataAddresses(Predicate<String> nodeIds) {
+    return state.nodes().values().stream().filter(node -> nodeIds.test(node.getNodeId()))
+        .flatMap(node -> IpAddress.parse(node.getDataAddress()).stream()).toList();
   }
 
   /** Takes over networks that an earlier daemon left, once the managers have described them. */

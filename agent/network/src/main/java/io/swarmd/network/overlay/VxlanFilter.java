@@ -35,7 +35,8 @@ public final class VxlanFilter {
   /** What the written tables were built from. Most updates concern only tasks. */
   private Optional<Inputs> applied = Optional.empty();
 
-  private record Inputs(Set<OverlaySettings> networks, IpAddress address, Set<IpAddress> nodes, List<Subnet> allowed) {}
+  private record Inputs(Set<OverlaySettings> networks, IpAddress address, Set<IpAddress> nodes, Set<IpAddress> clearSenders,
+      List<Subnet> allowed) {}
 
   public VxlanFilter(NetworkNamespace own) {
     this.own = own;
@@ -49,15 +50,18 @@ public final class VxlanFilter {
   /**
    * @param address this node's data path address
    * @param nodes the data path addresses of the nodes that it knows
+   * @param clearSenders those of the nodes that may send outside the tunnel
    */
-  public void update(Collection<OverlaySettings> networks, IpAddress address, Collection<IpAddress> nodes) {
-    Optional<Inputs> inputs = Optional.of(new Inputs(Set.copyOf(networks), address, Set.copyOf(nodes), allowed));
+  public void update(
+      Collection<OverlaySettings> networks, IpAddress address, Collection<IpAddress> nodes, Collection<IpAddress> clearSenders) {
+    Optional<Inputs> inputs =
+        Optional.of(new Inputs(Set.copyOf(networks), address, Set.copyOf(nodes), Set.copyOf(clearSenders), allowed));
     if (inputs.equals(applied)) {
       return;
     }
     applied = Optional.empty();
     for (String family : FAMILIES) {
-      RuleTable wanted = table(family, networks, address, nodes);
+      RuleTable wanted = table(family, networks, address, nodes, clearSenders);
       // After a failure, the next update replaces the table.
       RuleTable before = written.remove(family);
       if (!wanted.equals(before)) {
@@ -68,7 +72,8 @@ public final class VxlanFilter {
     applied = inputs;
   }
 
-  private RuleTable table(String family, Collection<OverlaySettings> networks, IpAddress address, Collection<IpAddress> nodes) {
+  private RuleTable table(String family, Collection<OverlaySettings> networks, IpAddress address, Collection<IpAddress> nodes,
+      Collection<IpAddress> clearSenders) {
     boolean isIpv4 = family.equals(IPV4);
     String port = "udp dport " + set(networks.stream().map(network -> network.port().orElse(LocalOverlay.DEFAULT_PORT)));
     // Other programs may use the same port for networks of their own. Packets to other nodes are checked whatever their id,
@@ -83,8 +88,9 @@ public final class VxlanFilter {
       masqueraded.add("ct original " + family + " saddr " + subnet + " accept");
     });
     if (address.isIpv4() == isIpv4) {
-      String senders = set(Stream.concat(Stream.of(address), nodes.stream().filter(node -> node.isIpv4() == isIpv4)));
-      arriving.add(family + " daddr " + address + " " + family + " saddr " + senders + " goto from_node");
+      String senders = addressSet(address, nodes);
+      arriving.add(family + " daddr " + address + " " + family + " saddr " + addressSet(address, clearSenders)
+          + " goto from_node");
       routed.add(family + " daddr " + senders + " fib saddr . iif oif missing drop");
       masqueraded.add("ct original " + family + " saddr " + senders + " accept");
       masqueraded.add(family + " daddr " + senders + " drop");
@@ -103,6 +109,11 @@ public final class VxlanFilter {
         "c_leaving", new Chain(Optional.of("type filter hook postrouting priority 300"),
             networks.isEmpty() ? List.of() : List.of(port + " ct status snat goto masqueraded")),
         "masqueraded", new Chain(Optional.empty(), masqueraded)));
+  }
+
+  /** Returns this node's address, and the others of its family. */
+  private static String addressSet(IpAddress own, Collection<IpAddress> others) {
+    return set(Stream.concat(Stream.of(own), others.stream().filter(other -> other.isIpv4() == own.isIpv4())));
   }
 
   private static String set(Stream<?> elements) {

@@ -52,7 +52,7 @@ final class EncryptionRules {
       peers.add(id);
       boolean supported = own == Encryption.SUPPORTED && peer.getEncryption() == Encryption.SUPPORTED;
       Mode mode = modes.getOrDefault(id, hasEarlierTraffic ? Mode.CLEAR : Mode.TRIAL);
-      if (mode != Mode.ENCRYPTED && supported && peer.getReady()) {
+      if (!mode.isEncrypted() && supported && peer.getReady()) {
         testedSince.putIfAbsent(id, now);
       } else {
         testedSince.remove(id);
@@ -70,6 +70,11 @@ final class EncryptionRules {
   void confirm(String nodeId) {
     modes.put(nodeId, Mode.ENCRYPTED);
     testedSince.remove(nodeId);
+  }
+
+  /** Records that the peer sends only through the tunnel. That counts once this node does, too. */
+  void peerSwitched(String nodeId) {
+    modes.replace(nodeId, Mode.ENCRYPTED, Mode.BOTH_ENCRYPTED);
   }
 
   private boolean hasFailed(String nodeId, Duration now) {

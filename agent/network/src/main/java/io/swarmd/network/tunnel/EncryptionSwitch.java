@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -159,11 +160,15 @@ public final class EncryptionSwitch {
     Map<IpAddress, String> ids = new HashMap<>();
     peers.stream().filter(peer -> current.contains(peer.getNodeId()))
         .forEach(peer -> IpAddress.parse(peer.getTunnel().getAddress()).ifPresent(address -> ids.put(address, peer.getNodeId())));
-    socket.exchange(ids.keySet()).stream().map(ids::get).filter(id -> !current.isEncrypted(id)).forEach(id -> {
+    // Peers learn of a switch only when the kernel has it, not when the rules decide it.
+    Predicate<IpAddress> switchedTo = address -> current.isEncrypted(ids.get(address));
+    TunnelEcho.Received received = socket.exchange(ids.keySet(), switchedTo);
+    received.replied().stream().map(ids::get).filter(id -> !current.isEncrypted(id)).forEach(id -> {
       log.info("task traffic to node {} is encrypted", id);
       rules.confirm(id);
     });
-    ids.values().removeIf(rules.current()::isEncrypted);
+    received.switched().stream().map(ids::get).forEach(rules::peerSwitched);
+    ids.values().removeIf(Predicate.not(rules.current()::acceptsClearText));
     round++;
     due.keySet().retainAll(new HashSet<>(ids.values()));
     ids.values().forEach(id -> due.putIfAbsent(id, nodeId.compareTo(id) > 0 ? round + YIELDED_ROUNDS : round));
@@ -171,7 +176,7 @@ public final class EncryptionSwitch {
         .sorted(Comparator.comparing(address -> due.get(ids.get(address)))).limit(REQUESTS_PER_ROUND).toList();
     for (IpAddress address : next) {
       // As large as the VXLAN packet that carries the largest packet of a task.
-      socket.request(address, underlay.get().mtu());
+      socket.request(address, underlay.get().mtu(), switchedTo.test(address));
       due.put(ids.get(address), round + 1);
     }
   }

@@ -11,14 +11,20 @@ public record PublicPeers(Map<String, Mode> modes) {
 
   public static final PublicPeers NONE = new PublicPeers(Map.of());
 
-  /** In each mode, the node accepts the peer's traffic both through the tunnel and in clear text. */
+  /** In each mode but the last, the node accepts the peer's traffic both through the tunnel and in clear text. */
   public enum Mode {
     /** A new peer: traffic goes through the tunnel, which has not passed its test yet. */
     TRIAL,
     /** Traffic goes in clear text until the tunnel passes its test. */
     CLEAR,
     /** Traffic goes through the tunnel, and is dropped while that does not work. */
-    ENCRYPTED
+    ENCRYPTED,
+    /** The peer has said that it sends the same way, so clear text from its address is forged. */
+    BOTH_ENCRYPTED;
+
+    boolean isEncrypted() {
+      return this == ENCRYPTED || this == BOTH_ENCRYPTED;
+    }
   }
 
   public PublicPeers {
@@ -30,7 +36,12 @@ public record PublicPeers(Map<String, Mode> modes) {
   }
 
   boolean isEncrypted(String nodeId) {
-    return modes.get(nodeId) == Mode.ENCRYPTED;
+    return modes.getOrDefault(nodeId, Mode.CLEAR).isEncrypted();
+  }
+
+  /** Returns whether the node may send in clear text. */
+  public boolean acceptsClearText(String nodeId) {
+    return modes.get(nodeId) != Mode.BOTH_ENCRYPTED;
   }
 
   /** Returns whether no traffic may go to the node in clear text. */

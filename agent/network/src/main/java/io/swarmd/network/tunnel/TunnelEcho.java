@@ -11,6 +11,7 @@ import java.nio.channels.DatagramChannel;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,9 +28,17 @@ final class TunnelEcho implements AutoCloseable {
   private static final int IP_AND_UDP_HEADER_BYTES = 28;
   private static final int MAX_PACKET_BYTES = 65_000;
   private static final int MAX_READS = 1024;
-  /** The first byte of a datagram. The rest is padding. */
+  /** The first byte of a datagram. */
   private static final byte REQUEST = 1;
   private static final byte REPLY = 2;
+  /** The second byte, if the sender sends no more clear text to the receiver. The rest is padding. */
+  private static final byte SWITCHED = 1;
+
+  /**
+   * @param replied the peers whose replies have arrived
+   * @param switched the peers that say that they send only through the tunnel
+   */
+  record Received(Set<IpAddress> replied, Set<IpAddress> switched) {}
 
   private final NetworkNamespace namespace;
   private final DatagramChannel channel;
@@ -50,10 +59,17 @@ final class TunnelEcho implements AutoCloseable {
     return namespace == other;
   }
 
-  /** @param packetBytes the size of the IP packet, and of the reply */
-  void request(IpAddress peer, int packetBytes) {
-    send(ByteBuffer.allocate(Math.min(packetBytes, MAX_PACKET_BYTES) - IP_AND_UDP_HEADER_BYTES).put(0, REQUEST),
+  /**
+   * @param packetBytes the size of the IP packet, and of the reply
+   * @param switched whether this node sends to the peer only through the tunnel
+   */
+  void request(IpAddress peer, int packetBytes, boolean switched) {
+    send(withHeader(ByteBuffer.allocate(Math.min(packetBytes, MAX_PACKET_BYTES) - IP_AND_UDP_HEADER_BYTES), REQUEST, switched),
         new InetSocketAddress(InetAddress.ofLiteral(peer.toString()), PORT));
+  }
+
+  private static ByteBuffer withHeader(ByteBuffer datagram, byte type, boolean switched) {
+    return datagram.put(0, type).put(1, switched ? SWITCHED : 0);
   }
 
   private void send(ByteBuffer datagram, InetSocketAddress to) {
@@ -64,17 +80,25 @@ final class TunnelEcho implements AutoCloseable {
     }
   }
 
-  /** Answers the waiting requests of these peers. Returns those whose replies have arrived. */
-  Set<IpAddress> exchange(Set<IpAddress> peers) {
+  /**
+   * Reads the waiting datagrams of these peers, and answers their requests.
+   *
+   * @param switchedTo whether this node sends to a peer only through the tunnel
+   */
+  Received exchange(Set<IpAddress> peers, Predicate<IpAddress> switchedTo) {
     Set<IpAddress> replied = new HashSet<>();
+    Set<IpAddress> switched = new HashSet<>();
     try {
       for (int reads = 0; reads < MAX_READS && channel.receive(received.clear()) instanceof InetSocketAddress sender; reads++) {
         Optional<IpAddress> peer = IpAddress.parse(sender.getAddress().getHostAddress()).filter(peers::contains);
-        if (peer.isEmpty() || received.position() == 0) {
+        if (peer.isEmpty() || received.position() < 2) {
           continue;
         }
+        if (received.get(1) == SWITCHED) {
+          switched.add(peer.get());
+        }
         if (received.get(0) == REQUEST) {
-          send(received.flip().put(0, REPLY), sender);
+          send(withHeader(received.flip(), REPLY, switchedTo.test(peer.get())), sender);
         } else if (received.get(0) == REPLY) {
           replied.add(peer.get());
         }
@@ -82,7 +106,7 @@ final class TunnelEcho implements AutoCloseable {
     } catch (IOException failure) {
       log.debug("cannot read the tests of the tunnel: {}", failure.toString());
     }
-    return replied;
+    return new Received(replied, switched);
   }
 
   @Override

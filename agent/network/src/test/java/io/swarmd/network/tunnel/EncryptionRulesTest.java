@@ -94,6 +94,24 @@ class EncryptionRulesTest {
   }
 
   @Test
+  void clearTextIsRefusedFromTheSwitchOfBothUntilADowngrade(@TempDir Path directory) {
+    modeAt(Duration.ZERO, SUPPORTED, SUPPORTED);
+    rules.peerSwitched("a");
+    rules.confirm("a");
+    assertThat(rules.current().acceptsClearText("a")).isTrue();
+
+    rules.peerSwitched("a");
+    new SavedModes(directory.resolve("peers")).save(rules.remembered());
+    rules = new EncryptionRules(new SavedModes(directory.resolve("peers")).stored().orElseThrow(), false);
+
+    assertThat(modeAt(Duration.ZERO, SUPPORTED, SUPPORTED)).isEqualTo(Mode.BOTH_ENCRYPTED);
+    assertThat(rules.current().acceptsClearText("a")).isFalse();
+    assertThat(rules.failed(LATER)).isEmpty();
+    modeAt(LATER, SUPPORTED, UNSUPPORTED);
+    assertThat(rules.current().acceptsClearText("a")).isTrue();
+  }
+
+  @Test
   void disabledTunnelOrDowngradeEndsEncryption() {
     rules.confirm("a");
     assertThat(modeAt(Duration.ZERO, UNSUPPORTED, SUPPORTED)).isNull();

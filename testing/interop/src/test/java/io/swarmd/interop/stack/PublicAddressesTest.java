@@ -61,6 +61,7 @@ class PublicAddressesTest {
       // Without the options of TCP, as ss shows it.
       assertThat(machines.running().machine().run("bash", "-c",
           "for task in /run/netns/swarmd-*-t-*; do nsenter --net=$task ss -Hti; done").orFail()).contains(" mss:1318 ");
+      awaitClearTextRefused(machines);
     }
   }
 
@@ -87,10 +88,7 @@ class PublicAddressesTest {
       calls.assertNoneFailed();
 
       closed.machine().run("nft", "delete table inet provider").orFail();
-      for (Swarmd node : machines.nodes()) {
-        await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(Files.readAllLines(node.state()
-            .resolve("worker/encrypted-peers"))).hasSize(2).allMatch(line -> line.endsWith("ENCRYPTED")));
-      }
+      awaitClearTextRefused(machines);
       calls.assertNoneFailed();
       int inClear = machines.lan().counted();
       assertThat(new Eavesdropper(machines).hasRead(SteadyCalls.PAYLOAD)).isFalse();
@@ -103,6 +101,18 @@ class PublicAddressesTest {
       await().atMost(Swarm.PATIENCE).untilAsserted(() ->
           assertThat(status(machines)).contains("overlay traffic is lost; check that UDP port 51820"));
       assertThat(machines.lan().counted()).as("VXLAN packets").isEqualTo(inClear);
+    }
+  }
+
+  /** Waits until all pairs have switched, and each node's filter lists no sender but the node itself. */
+  private static void awaitClearTextRefused(MachineSwarm machines) {
+    for (Swarmd node : machines.nodes()) {
+      await().atMost(Swarm.PATIENCE).untilAsserted(() -> {
+        assertThat(Files.readAllLines(node.state().resolve("worker/encrypted-peers"))).hasSize(2)
+            .allMatch(line -> line.endsWith(" BOTH_ENCRYPTED"));
+        String rules = node.machine().run("nft", "list chain ip swarmd_vxlan arriving").orFail();
+        assertThat(machines.nodes()).filteredOn(sender -> rules.contains(machines.ipv4(sender.machine()))).containsExactly(node);
+      });
     }
   }
 
