@@ -72,7 +72,7 @@ class DockerPluginTest {
   @Needs("docker")
   @Tag("compose-files-4")
   void dockerDeployIsSwarmctlStackDeploy() throws Exception {
-    ProcessResult deployed = run("docker", "deploy", "-c", file, "shop");
+    ProcessResult deployed = run("docker", "deploy", "-d", "-c", file, "shop");
     assertThat(deployed).isEqualTo(new ProcessResult(0, "Creating network shop_default\nCreating service shop_web\n", ""));
     assertThat(manager.control.changes).hasAtLeastOneElementOfType(CreateServiceRequest.class);
 

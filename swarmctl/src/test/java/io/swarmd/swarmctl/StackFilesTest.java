@@ -81,7 +81,7 @@ class StackFilesTest {
 
   private String[] command(String services, String... flags) throws IOException {
     Files.writeString(directory.resolve("compose.yaml"), "services:\n" + services.indent(2));
-    return Stream.concat(Stream.of("stack", "deploy", "-d", "--resolve-image", "never", "-c", directory + "/compose.yaml", "shop"),
+    return Stream.concat(Stream.of("stack", "deploy", "-d", "--resolve-image=never", "-c", directory + "/compose.yaml", "shop"),
         Stream.of(flags)).toArray(String[]::new);
   }
 

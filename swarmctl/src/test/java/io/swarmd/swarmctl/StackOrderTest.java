@@ -42,7 +42,8 @@ class StackOrderTest {
 
   private String[] command(String services, String... flags) throws IOException {
     Path file = Files.writeString(directory.resolve("compose.yaml"), "services:\n" + services.indent(2));
-    return Stream.concat(Stream.of("stack", "deploy", "-d", "-c", file.toString(), "shop"), Stream.of(flags)).toArray(String[]::new);
+    return Stream.concat(Stream.of("stack", "deploy", "-d", "-c", file.toString(), "shop"), Stream.of(flags))
+        .toArray(String[]::new);
   }
 
   /** Deploys for the first time. The services get their keys for ids. */

@@ -8,17 +8,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import com.sun.management.ThreadMXBean;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.ClientInterceptors;
-import io.grpc.MethodDescriptor;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.swarmd.api.GetConfigRequest;
-import io.swarmd.api.ListNodesRequest;
-import io.swarmd.api.ListServicesRequest;
 import io.swarmd.api.Service;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.UpdateServiceRequest;
@@ -35,112 +24,31 @@ import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.stack.DeployRequests;
 import io.swarmd.proto.CallingUser;
-import io.swarmd.swarmctl.SwarmctlMain;
-import io.swarmd.swarmctl.command.CommandContext;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code swarmctl stack deploy} with a real manager. Each test has stacks of its own. */
+/** {@code swarmctl stack deploy} with a real manager. */
 @Tag("longer")
 @Timeout(120)
-class StackDeployTest {
+class StackDeployTest extends StackCommandsOnManager {
 
   private static final List<String> READS = List.of("ListServices", "ListNetworks", "ListNodes", "GetRights", "Identify");
-
-  private static LocalSwarm swarm;
-  @TempDir private Path directory;
-  private final List<String> calls = new CopyOnWriteArrayList<>();
-  private String dockerHost = "unix:///none";
-  /** The client dies when it would make one more call. */
-  private volatile int maxCalls = Integer.MAX_VALUE;
-
-  private final ClientInterceptor counter = new ClientInterceptor() {
-    @Override
-    public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-      synchronized (calls) {
-        if (calls.size() >= maxCalls) {
-          throw Status.UNAUTHENTICATED.withDescription("killed").asRuntimeException();
-        }
-        calls.add(method.getBareMethodName());
-      }
-      return next.newCall(method, options);
-    }
-  };
-
-  @BeforeAll
-  static void start() throws IOException {
-    swarm = new LocalSwarm(LocalSwarm.temporaryDirectory());
-    swarm.start("m1");
-    await("a node").ignoreException(StatusRuntimeException.class).until(() -> swarm.control("m1")
-        .listNodes(ListNodesRequest.getDefaultInstance()).getNodesList().stream().anyMatch(node -> node.hasDescription()));
-  }
-
-  @AfterAll
-  static void stop() {
-    swarm.close();
-  }
-
-  /** Returns all that the command prints. */
-  private String swarmctl(String... arguments) {
-    calls.clear();
-    ByteArrayOutputStream output = new ByteArrayOutputStream();
-    PrintStream both = new PrintStream(output, true, StandardCharsets.UTF_8);
-    SwarmctlMain.program(new CommandContext(InputStream.nullInputStream(), both, both, Map.of("DOCKER_HOST", dockerHost)::get,
-        _ -> ClientInterceptors.intercept(swarm.channel("m1"), counter), Instant::now, System::nanoTime, Thread::sleep))
-        .run(arguments);
-    return output.toString(StandardCharsets.UTF_8).replace(directory + "/", "");
-  }
-
-  /** Waits only with {@code --wait}. */
-  private String deploy(String stack, String file, String... flags) throws IOException {
-    return swarmctl(Stream.concat(Stream.of("stack", "deploy", "--detach", "--resolve-image", "never", "-c",
-        write("compose.yaml", file).toString(), stack), Stream.of(flags)).toArray(String[]::new));
-  }
-
-  private Path write(String name, String content) throws IOException {
-    return Files.setPosixFilePermissions(Files.writeString(directory.resolve(name), content),
-        PosixFilePermissions.fromString("rw-r--r--"));
-  }
-
-  private static Service service(String name) {
-    return swarm.control("m1").listServices(ListServicesRequest.newBuilder()
-        .setFilters(ListServicesRequest.Filters.newBuilder().addNames(name)).build()).getServices(0);
-  }
-
-  private static List<String> configs(String name) {
-    return service(name).getSpec().getTask().getContainer().getConfigsList().stream().map(config -> swarm.control("m1")
-        .getConfig(GetConfigRequest.newBuilder().setConfigId(config.getConfigId()).build()).getConfig().getSpec().getData()
-        .toStringUtf8()).toList();
-  }
 
   @Test
   void reportsAllRejectionsBeforeCreatingAnything() throws IOException {
@@ -238,13 +146,6 @@ class StackDeployTest {
     byte[] bytes = new byte[length * 3 / 4];
     new Random(seed).nextBytes(bytes);
     return Base64.getEncoder().encodeToString(bytes);
-  }
-
-  /** The names of the stack's networks, secrets, configs, homes and services. */
-  private List<String> objects(String stack) {
-    String all = Stream.of("network", "secret", "config", "volume", "service").map(kind -> swarmctl(kind, "ls"))
-        .collect(Collectors.joining());
-    return Pattern.compile(stack + "_\\w+").matcher(all).results().map(MatchResult::group).distinct().toList();
   }
 
   @Test
@@ -470,64 +371,6 @@ class StackDeployTest {
   }
 
   @Test
-  void rollbackRestoresContentOfItsVersion() throws IOException {
-    String file = """
-        services: {web: {image: img, configs: [site], secrets: [pw], volumes: ['./mounted:/mounted:ro']}}
-        configs: {site: {file: ./site}}
-        secrets: {pw: {file: ./pw}}
-        """;
-    for (int version = 1; version <= 4; version++) {
-      write("site", "listen 80\nsite " + version + "\n");
-      write("mounted", "mounted " + version);
-      write("pw", "pw " + version);
-      deploy("back", file);
-    }
-    assertThat(swarmctl("service", "diff", "back_web", "1", "4")).containsPattern("config back_site line 2 +site 1 +site 4\n")
-        .doesNotContain("listen");
-
-    assertThat(swarmctl("service", "rollback", "--to", "1", "back_web"))
-        .contains("Warning: secret back_pw keeps its current data").doesNotContain("config");
-    assertThat(configs("back_web")).containsExactly("listen 80\nsite 1\n", "mounted 1");
-    deploy("back", file);
-    assertThat(configs("back_web")).containsExactly("listen 80\nsite 4\n", "mounted 4");
-    assertThat(deploy("back", "services: {web: {image: img}}")).as("its versions need them").doesNotContain("Removing");
-  }
-
-  @Test
-  void deployAndRollbackWaitForTheirResult() throws IOException {
-    for (String version : List.of("1", "2")) {
-      Path file = write("compose.yaml", "services: {web: {image: img, environment: {V: " + version + "}}}");
-      assertThat(swarmctl("stack", "deploy", "-c", file.toString(), "waits")).contains("verify: service waits_web converged");
-    }
-    assertThat(swarmctl("stack", "rollback", "waits")).contains("verify: service waits_web converged");
-  }
-
-  private static String secretId(String service) {
-    return service(service).getSpec().getTask().getContainer().getSecrets(0).getSecretId();
-  }
-
-  @Test
-  void rollbacksKeepARotatedPasswordAndGoFurtherBack() throws IOException {
-    String file = """
-        services: {web: {image: img, secrets: [pw], environment: {V: %d}, deploy: {replicas: 0}}}
-        secrets: {pw: {file: ./pw}}
-        """;
-    for (int version = 1; version <= 3; version++) {
-      write("pw", "pw " + version);
-      deploy("rotated", file.formatted(version), "--wait");
-    }
-    String rotated = secretId("rotated_web");
-
-    for (int version : List.of(2, 1)) {
-      assertThat(swarmctl("stack", "rollback", "rotated")).doesNotContain("Error")
-          .contains("to revision " + version, "secret rotated_pw keeps its current data");
-      assertThat(service("rotated_web").getSpec().getTask().getContainer().getEnvList()).containsExactly("V=" + version);
-      assertThat(secretId("rotated_web")).isEqualTo(rotated);
-    }
-    assertThat(swarmctl("stack", "rollback", "rotated")).contains("no earlier good revision");
-  }
-
-  @Test
   void aDeployThatCannotRunStoresNoObject() throws IOException {
     String file = """
         services: {web: {image: img, secrets: [pw], networks: [%s], deploy: {%s}}}
@@ -553,26 +396,6 @@ class StackDeployTest {
 
     assertThat(deploy("closed", file.formatted(true))).isEqualTo("Error: compose.yaml:2: networks.default is rejected: it exists "
         + "without internal: true, and a network cannot change: give the network another name\n");
-  }
-
-  @Test
-  void filesStayAsLongAsARevisionNeedsThem() throws IOException {
-    String other = "services: {other%d: {image: img, deploy: {replicas: 0}}}";
-    for (String content : List.of("one", "two")) {
-      write("mounted", content);
-      deploy("kept", "services: {web: {image: img, volumes: ['./mounted:/mounted:ro'], deploy: {replicas: 0}}}", "--wait");
-    }
-    assertThat(deploy("kept", other.formatted(0), "--prune", "--wait")).contains("Removing service").doesNotContain("config");
-    assertThat(swarmctl("stack", "diff", "kept", "1", "2")).containsPattern("kept_web .* line 1 +one +two");
-
-    assertThat(swarmctl("stack", "rollback", "--wait", "--to", "1", "kept")).contains("Creating service kept_web");
-    assertThat(configs("kept_web")).containsExactly("one");
-
-    for (int version = 1; version <= 5; version++) {
-      assertThat(deploy("kept", other.formatted(version), "--prune", "--wait")).doesNotContain("config");
-    }
-    assertThat(deploy("kept", other.formatted(5), "--dry-run")).contains("Would remove config kept_");
-    assertThat(deploy("kept", other.formatted(5))).contains("Removing config kept_mount.mounted.");
   }
 
   @Test

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A deploy changes nothing if a service is known to have no node (docs/reference/orchestration/stack-revisions.md, "Failures"). */
+/** A deploy changes nothing if a service can have no node (docs/reference/orchestration/stack-revisions.md, "Failures"). */
 @Tag("longer")
 class ImpossibleDeploysTest {
 
@@ -60,7 +60,8 @@ class ImpossibleDeploysTest {
   }
 
   private static ServiceSpec.Builder publishOnHost(ServiceSpec.Builder spec) {
-    spec.getEndpointBuilder().addPortsBuilder().setPublishMode(PortConfig.PublishMode.HOST).setPublishedPort(81).setTargetPort(81);
+    spec.getEndpointBuilder().addPortsBuilder().setPublishMode(PortConfig.PublishMode.HOST).setPublishedPort(81)
+        .setTargetPort(81);
     return spec;
   }
 

@@ -5,7 +5,7 @@ import io.swarmd.api.v1.NetworkNode.Encryption;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.address.IpAddress;
-import io.swarmd.model.node.TrafficEncryption;
+import io.swarmd.model.encryption.TrafficEncryption;
 import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.NetworkNamespace;
 import io.swarmd.network.overlay.Underlay;

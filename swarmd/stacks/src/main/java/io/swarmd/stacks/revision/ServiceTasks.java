@@ -170,7 +170,8 @@ public final class ServiceTasks {
     }
     List<Task> run = current();
     boolean isBetweenTasks = service.getSpec().hasReplicatedJob() && !run.isEmpty() && !TimeLimit.isExceeded(service)
-        && run.stream().allMatch(task -> TaskStates.completed(task) || isAboutToStart(task)) && !progress(Instant.EPOCH).reached();
+        && run.stream().allMatch(task -> TaskStates.completed(task) || isAboutToStart(task))
+        && !progress(Instant.EPOCH).reached();
     return isBetweenTasks || run.stream().anyMatch(this::isWorking);
   }
 

@@ -1,8 +1,10 @@
-package io.swarmd.model.node;
+package io.swarmd.model.encryption;
 
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.v1.NetworkNode.Encryption;
+import io.swarmd.model.node.NetworkLabels;
+import io.swarmd.model.node.NodeSite;
 import io.swarmd.model.release.Release;
 
 /** Which nodes encrypt the traffic of networks without the option {@code encrypted} (docs/reference/data-plane.md, 7). Pure. */
