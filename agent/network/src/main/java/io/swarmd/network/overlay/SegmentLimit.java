@@ -15,21 +15,6 @@ final class SegmentLimit {
   private static final int INTERNET_MTU = 1500;
   private static final int IPV4_AND_TCP_BYTES = 40;
   private static final int IPV6_AND_TCP_BYTES = 60;
-  private static final String RULES = """
-      table bridge swarmd_tunnel
-      delete table bridge swarmd_tunnel
-      table bridge swarmd_tunnel {
-        chain limit_segments {
-          meta protocol ip tcp option maxseg size > %2$d tcp option maxseg size set %2$d
-          meta protocol ip6 tcp option maxseg size > %3$d tcp option maxseg size set %3$d
-        }
-        chain passing {
-          type filter hook forward priority 0;
-          iifname "%1$s" tcp flags & syn == syn jump limit_segments
-          oifname "%1$s" tcp flags & syn == syn jump limit_segments
-        }
-      }
-      """;
 
   private final NetworkNamespace network;
   private int appliedMtu;
@@ -43,7 +28,21 @@ final class SegmentLimit {
     if (mtu != appliedMtu) {
       appliedMtu = mtu;
       try {
-        network.filter(RULES.formatted(OverlayState.SITES, mtu - IPV4_AND_TCP_BYTES, mtu - IPV6_AND_TCP_BYTES));
+        network.filter("""
+            table bridge swarmd_tunnel
+            delete table bridge swarmd_tunnel
+            table bridge swarmd_tunnel {
+              chain limit_segments {
+                meta protocol ip tcp option maxseg size > %2$d tcp option maxseg size set %2$d
+                meta protocol ip6 tcp option maxseg size > %3$d tcp option maxseg size set %3$d
+              }
+              chain passing {
+                type filter hook forward priority 0;
+                iifname "%1$s" tcp flags & syn == syn jump limit_segments
+                oifname "%1$s" tcp flags & syn == syn jump limit_segments
+              }
+            }
+            """.formatted(OverlayState.SITES, mtu - IPV4_AND_TCP_BYTES, mtu - IPV6_AND_TCP_BYTES));
       } catch (KernelException unsupported) {
         // Traffic still passes, in fragments.
         log.info("TCP through the tunnel is slower, because its segment size cannot be limited: {}", unsupported.getMessage());
