@@ -15,6 +15,7 @@ import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
 import io.swarmd.model.network.NetworkTraits;
+import io.swarmd.model.node.DataPathPort;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.Index;
@@ -39,8 +40,6 @@ import java.util.stream.Stream;
  */
 final class TopicUpdater {
 
-  private static final int DEFAULT_DATA_PORT = 4789;
-
   private final Topics topics = new Topics();
   private final PublishedPorts publishedPorts = new PublishedPorts();
   private final Members members = new Members(topics, publishedPorts);
@@ -55,7 +54,7 @@ final class TopicUpdater {
 
   /** By service id; only of services with blue-green updates. */
   private final Map<String, TaskSets> taskSets = new HashMap<>();
-  private int dataPort = DEFAULT_DATA_PORT;
+  private int dataPort = DataPathPort.DEFAULT;
   private long version;
 
   TopicUpdater(StoreView start) {
@@ -219,7 +218,7 @@ final class TopicUpdater {
   }
 
   private void dataPort(int given) {
-    int port = given == 0 ? DEFAULT_DATA_PORT : given;
+    int port = DataPathPort.of(given);
     if (port != dataPort) {
       dataPort = port;
       List.copyOf(networks.values()).forEach(this::open);

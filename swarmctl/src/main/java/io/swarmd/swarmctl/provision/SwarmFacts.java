@@ -7,6 +7,7 @@ import io.swarmd.api.NodeRole;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.RaftMemberStatus;
 import io.swarmd.model.address.IpAddress;
+import io.swarmd.model.node.DataPathPort;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.connection.KnownSwarm;
@@ -20,7 +21,6 @@ record SwarmFacts(Cluster cluster, List<Node> nodes) {
 
   /** One that has yet to be created. */
   static final SwarmFacts NONE = new SwarmFacts(Cluster.getDefaultInstance(), List.of());
-  private static final int DEFAULT_DATA_PATH_PORT = 4789;
 
   static SwarmFacts read(Invocation manager) {
     Cluster cluster = manager.control().listClusters(ListClustersRequest.getDefaultInstance()).getClustersList().stream()
@@ -47,7 +47,7 @@ record SwarmFacts(Cluster cluster, List<Node> nodes) {
   }
 
   String dataPathPort() {
-    return Integer.toString(cluster.getVXLANUDPPort() == 0 ? DEFAULT_DATA_PATH_PORT : cluster.getVXLANUDPPort());
+    return Integer.toString(DataPathPort.of(cluster.getVXLANUDPPort()));
   }
 
   Optional<Node> node(String id) {

@@ -3,6 +3,7 @@ package io.swarmd.model.port;
 import io.swarmd.api.Node;
 import io.swarmd.api.PortConfig.Protocol;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.node.DataPathPort;
 import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.status.NextStep;
@@ -18,7 +19,6 @@ import java.util.stream.Stream;
 public final class UnavailablePorts {
 
   private static final int MAX_REPORTED = 100;
-  private static final int DEFAULT_DATA_PATH_PORT = 4789;
 
   /** What has a port on a node. */
   public enum Holder {
@@ -74,8 +74,7 @@ public final class UnavailablePorts {
     if (!reportedBy(node).contains(port)) {
       return Optional.empty();
     }
-    int dataPathPort = node.getVXLANUDPPort() == 0 ? DEFAULT_DATA_PATH_PORT : node.getVXLANUDPPort();
-    if (port.equals(new PortRange(Protocol.UDP, dataPathPort))) {
+    if (port.equals(new PortRange(Protocol.UDP, DataPathPort.of(node.getVXLANUDPPort())))) {
       return Optional.of(Holder.DATA_PATH);
     }
     boolean isManagerPort = port.protocol() == Protocol.TCP && node.getManagerStatus().getAddr().endsWith(":" + port.first());

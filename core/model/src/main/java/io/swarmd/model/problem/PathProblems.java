@@ -4,6 +4,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.v1.Problem;
 import io.swarmd.model.encryption.TrafficEncryption;
+import io.swarmd.model.node.DataPathPort;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.node.PathFault;
 import java.util.Collection;
@@ -19,8 +20,6 @@ import java.util.stream.Stream;
 public final class PathProblems {
 
   public static final String KIND = "path";
-
-  private static final int DEFAULT_VXLAN_PORT = 4789;
 
   private PathProblems() {}
 
@@ -49,7 +48,7 @@ public final class PathProblems {
     if (haveTunnels && (fault == PathFault.TUNNEL || TrafficEncryption.isUsed(one, other))) {
       return tunnelPorts(one, other);
     }
-    return Integer.toString(one.getVXLANUDPPort() == 0 ? DEFAULT_VXLAN_PORT : one.getVXLANUDPPort());
+    return Integer.toString(DataPathPort.of(one.getVXLANUDPPort()));
   }
 
   /** Returns the UDP port of the tunnels of two nodes, or both ports if they differ. */

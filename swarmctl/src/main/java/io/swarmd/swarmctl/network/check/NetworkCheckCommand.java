@@ -11,6 +11,7 @@ import io.swarmd.api.v1.NetworkCheck;
 import io.swarmd.api.v1.UntestedNode;
 import io.swarmd.api.v1.WayFault;
 import io.swarmd.model.network.NetworkTraits;
+import io.swarmd.model.node.DataPathPort;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.CommandException;
@@ -35,7 +36,6 @@ public final class NetworkCheckCommand {
 
   /** The exit code when a path does not carry packets. */
   private static final int FAULTY = 1;
-  private static final int DEFAULT_DATA_PORT = 4789;
   /** From this number of paths on, the table has only those that fail. */
   private static final int MAX_SHOWN = 100;
   private static final double MICROSECONDS = 1000;
@@ -78,7 +78,7 @@ public final class NetworkCheckCommand {
 
   private static int dataPort(Invocation in) {
     return in.control().listClusters(ListClustersRequest.getDefaultInstance()).getClustersList().stream()
-        .map(Cluster::getVXLANUDPPort).filter(port -> port != 0).findFirst().orElse(DEFAULT_DATA_PORT);
+        .map(Cluster::getVXLANUDPPort).filter(port -> port != 0).findFirst().orElse(DataPathPort.DEFAULT);
   }
 
   private static void print(Invocation in, NetworkCheck check) {

@@ -29,6 +29,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.model.certificate.CertificateFields;
 import io.swarmd.model.certificate.CertificateText;
 import io.swarmd.model.external.AuthorityUrl;
+import io.swarmd.model.node.DataPathPort;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.visibility.VisibleFields;
 import io.swarmd.store.StoreException;
@@ -139,7 +140,6 @@ public final class Clusters {
 
     private static final List<String> ADDRESS_POOL = List.of("10.0.0.0/8");
     private static final int SUBNET_SIZE = 24;
-    private static final int VXLAN_PORT = 4789;
 
     private Redaction() {}
 
@@ -154,7 +154,7 @@ public final class Clusters {
           .putAllBlacklistedCertificates(cluster.getBlacklistedCertificatesMap())
           .addAllDefaultAddressPool(cluster.getDefaultAddressPoolList())
           .setSubnetSize(cluster.getSubnetSize())
-          .setVXLANUDPPort(cluster.getVXLANUDPPort() == 0 ? VXLAN_PORT : cluster.getVXLANUDPPort());
+          .setVXLANUDPPort(DataPathPort.of(cluster.getVXLANUDPPort()));
       if (shown.getDefaultAddressPoolCount() == 0) {
         shown.addAllDefaultAddressPool(ADDRESS_POOL).setSubnetSize(SUBNET_SIZE);
       }
