@@ -1,5 +1,6 @@
 package io.swarmd.network.tunnel;
 
+import io.swarmd.http.Closeables;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.network.kernel.KernelException;
 import io.swarmd.network.kernel.NetworkNamespace;
@@ -111,10 +112,6 @@ final class TunnelEcho implements AutoCloseable {
 
   @Override
   public void close() {
-    try {
-      channel.close();
-    } catch (IOException failure) {
-      log.debug("cannot close the socket in the tunnel: {}", failure.toString());
-    }
+    Closeables.closeQuietly(channel);
   }
 }

@@ -23,6 +23,7 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -76,6 +77,11 @@ public final class Engine implements AutoCloseable {
   /** Whether this process sees the same files as the Engine. */
   public boolean isOnThisMachine() {
     return address.startsWith("unix:");
+  }
+
+  /** The socket of an Engine that {@link #isOnThisMachine}. */
+  public Path socket() {
+    return Path.of(URI.create(address).getPath());
   }
 
   /**

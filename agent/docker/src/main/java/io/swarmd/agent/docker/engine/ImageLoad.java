@@ -8,7 +8,6 @@ import io.swarmd.http.SinkOutputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.URI;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -60,7 +59,7 @@ public final class ImageLoad {
 
   private static SocketChannel connect(Engine engine) {
     try {
-      return SocketChannel.open(UnixDomainSocketAddress.of(URI.create(engine.address()).getPath()));
+      return SocketChannel.open(UnixDomainSocketAddress.of(engine.socket()));
     } catch (IOException unreachable) {
       throw engine.gone(unreachable);
     }

@@ -18,7 +18,6 @@ import io.swarmd.model.sticky.VolumeNames;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.URI;
 import java.net.URLEncoder;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
@@ -312,7 +311,7 @@ final class EngineVolumes {
 
   /** Bypasses the client library, which loses the early response of an Engine whose disk is full. */
   private void put(String target, Chunks archive) throws IOException {
-    try (SocketChannel socket = SocketChannel.open(UnixDomainSocketAddress.of(URI.create(engine.address()).getPath()))) {
+    try (SocketChannel socket = SocketChannel.open(UnixDomainSocketAddress.of(engine.socket()))) {
       OutputStream request = Channels.newOutputStream(socket);
       boolean listens = send(request, HttpHead.request("PUT", target).with("Host", "engine").with("Connection", "close")
           .with("Content-Type", "application/x-tar").with("Transfer-Encoding", "chunked").encode());

@@ -5,7 +5,6 @@ import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.identity.file.DurableFile;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,8 +67,7 @@ record PausedContainers(Engine engine, Path list) {
       return new Pause(Optional.empty(), limit);
     }
     Files.createDirectories(list.getParent());
-    PauseGuardProcess guard = PauseGuardProcess.start(
-        new PauseGuard(Path.of(URI.create(engine.address()).getPath()), list.toAbsolutePath(), limit, ids));
+    PauseGuardProcess guard = PauseGuardProcess.start(new PauseGuard(engine.socket(), list.toAbsolutePath(), limit, ids));
     Pause pause;
     try {
       DurableFile.write(list, String.join("\n", ids).getBytes(StandardCharsets.US_ASCII), DurableFile.PRIVATE);
