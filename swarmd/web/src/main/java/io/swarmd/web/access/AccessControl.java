@@ -12,8 +12,6 @@ import io.swarmd.dockerapi.http.RequestUser;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.model.access.Policy;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -335,16 +333,12 @@ public final class AccessControl {
     }
 
     private Reply checkPassword(String entered) throws InterruptedException {
-      if (!MessageDigest.isEqual(bytes(entered), bytes(password))) {
+      if (!Sessions.isSameSecret(entered, password)) {
         TimeUnit.SECONDS.sleep(1);
         throw new Failure(401, "the password is wrong");
       }
       return new Reply.Text(200, "",
           Sessions.setCookie(sessions.cookie(), sessions.begin(Instant.now()), Sessions.MAX_AGE, isSecure));
-    }
-
-    private static byte[] bytes(String text) {
-      return text.getBytes(StandardCharsets.UTF_8);
     }
   }
 }

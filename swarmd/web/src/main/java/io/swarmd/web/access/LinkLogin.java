@@ -5,8 +5,6 @@ import io.swarmd.dockerapi.http.Call;
 import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -39,8 +37,7 @@ record LinkLogin(Access.ByLink access, Sessions sessions) {
 
   boolean admits(Optional<String> cookieHeader, String givenKey) {
     String ticket = sessions.ticket(cookieHeader);
-    return sessions.isValid(ticket, Instant.now())
-        && MessageDigest.isEqual(key(ticket).getBytes(StandardCharsets.UTF_8), givenKey.getBytes(StandardCharsets.UTF_8));
+    return sessions.isValid(ticket, Instant.now()) && Sessions.isSameSecret(key(ticket), givenKey);
   }
 
   private String key(String ticket) {

@@ -1,7 +1,5 @@
 package io.swarmd.web.access;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -38,7 +36,7 @@ public final class OneTimeLink {
 
   /** Returns whether the secret is the current one, which is then used up. */
   synchronized boolean redeem(String given) {
-    if (!MessageDigest.isEqual(secret.getBytes(StandardCharsets.UTF_8), given.getBytes(StandardCharsets.UTF_8))) {
+    if (!Sessions.isSameSecret(secret, given)) {
       return false;
     }
     secret = UserSessions.randomText();

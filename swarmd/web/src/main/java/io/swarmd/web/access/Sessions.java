@@ -63,9 +63,12 @@ final class Sessions {
 
   boolean isValid(String ticket, Instant now) {
     String[] parts = ticket.split("\\.", 2);
-    return parts.length == 2
-        && MessageDigest.isEqual(sign(parts[0]).getBytes(StandardCharsets.UTF_8), parts[1].getBytes(StandardCharsets.UTF_8))
-        && !hasExpired(ticket, now) && !loggedOut.contains(ticket);
+    return parts.length == 2 && isSameSecret(sign(parts[0]), parts[1]) && !hasExpired(ticket, now) && !loggedOut.contains(ticket);
+  }
+
+  /** The time that it takes depends only on the length of the first. */
+  static boolean isSameSecret(String one, String other) {
+    return MessageDigest.isEqual(one.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
   }
 
   void end(String ticket, Instant now) {
