@@ -7,8 +7,8 @@ import io.swarmd.model.visibility.VisibleFields;
 import java.util.List;
 
 /**
- * Hides all text and bytes of objects that {@link VisibleFields} does not list as public, and commands with their output (control
- * sheet, section 20).
+ * Hides all text and bytes of objects that {@link VisibleFields} does not list as public, and commands with their output
+ * (docs/reference/control/swarmctl.md, 20).
  */
 final class Redaction {
 

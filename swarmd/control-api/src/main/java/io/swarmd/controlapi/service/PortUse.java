@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Checks the published ports of a service against the limits, the tunnel and other services (control sheet, 7.4). */
+/** Checks a service's published ports against the limits, the tunnel and other services (docs/reference/control/api.md, 7.4). */
 final class PortUse {
 
   private PortUse() {}
