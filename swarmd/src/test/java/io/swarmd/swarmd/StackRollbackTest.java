@@ -53,13 +53,12 @@ class StackRollbackTest extends StackCommandsOnManager {
 
   @Test
   void rollbacksKeepARotatedPasswordAndGoFurtherBack() throws IOException {
-    String file = """
-        services: {web: {image: img, secrets: [pw], environment: {V: %d}, deploy: {replicas: 0}}}
-        secrets: {pw: {file: ./pw}}
-        """;
     for (int version = 1; version <= 3; version++) {
       write("pw", "pw " + version);
-      deploy("rotated", file.formatted(version), "--wait");
+      deploy("rotated", """
+          services: {web: {image: img, secrets: [pw], environment: {V: %d}, deploy: {replicas: 0}}}
+          secrets: {pw: {file: ./pw}}
+          """.formatted(version), "--wait");
     }
     String rotated = secretId("rotated_web");
 
