@@ -42,6 +42,12 @@ public record Release(int number) implements Comparable<Release> {
   /** This program. */
   public static final Release CURRENT = new Release(COMMITS.size() + 1);
 
+  /** The only release from which a rolling upgrade leads to this program. */
+  public static final Release PREVIOUS = new Release(COMMITS.size());
+
+  /** The last release that can be mixed with all earlier ones. */
+  private static final Release BRIDGE = new Release(7);
+
   /** The releases before this program, the oldest first. */
   public static List<Release> released() {
     return IntStream.rangeClosed(1, COMMITS.size()).mapToObj(Release::new).toList();
@@ -61,6 +67,36 @@ public record Release(int number) implements Comparable<Release> {
   /** The first two releases send the same request, so both count as the first. */
   public static Release of(JoinRequest request) {
     return request.getRelease() > 0 ? new Release(request.getRelease()) : request.getKnowsTeams() ? THIRD : FIRST;
+  }
+
+  /** Whether the node runs a swarmd that is older than this program's release. */
+  public static boolean isOutdated(Node node) {
+    return of(node.getDescription()).filter(its -> its.isBefore(CURRENT)).isPresent();
+  }
+
+  /** Whether the node runs a swarmd that is more than one release behind. It keeps its tasks, but gets no new work. */
+  public static boolean isTooOld(Node node) {
+    return of(node.getDescription()).filter(its -> its.isBefore(PREVIOUS)).isPresent();
+  }
+
+  /** Whether the node runs a swarmd, and one that is not {@link #isTooOld too old}. */
+  public static boolean isSupported(Node node) {
+    return node.getDescription().getCanManage() && !isTooOld(node);
+  }
+
+  /** Why no rolling upgrade leads from this release to this program, and what to do. Empty if one does. */
+  public Optional<String> largerStepAdvice() {
+    return largerStepAdvice(CURRENT);
+  }
+
+  /** The same for any target. */
+  public Optional<String> largerStepAdvice(Release target) {
+    Release next = isBefore(BRIDGE) ? BRIDGE : new Release(number + 1);
+    if (!next.isBefore(target)) {
+      return Optional.empty();
+    }
+    return Optional.of("a rolling upgrade cannot go from " + this + " to " + target + ": upgrade to " + next
+        + " first, or stop swarmd on all nodes, install " + target + " and reboot them");
   }
 
   /** Whether the node runs a swarmd of an earlier release than this one. */
