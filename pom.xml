@@ -3,6 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.swarmd</groupId>
   <artifactId>swarmd-parent</artifactId>
+  <!-- Defined in .mvn/maven.config, because swarmd/bom inherits nothing from here. -->
   <version>${revision}</version>
   <packaging>pom</packaging>
   <name>swarmd</name>
@@ -15,10 +16,6 @@
 
   <modules>
     <module>swarmd/bom</module>
-    <module>swarmd/bom/relocated/admission</module>
-    <module>swarmd/bom/relocated/membership</module>
-    <module>swarmd/bom/relocated/simulation</module>
-    <module>swarmd/bom/relocated/takeover</module>
     <module>core/test-tools</module>
     <module>core/loop</module>
     <module>proto</module>
@@ -64,8 +61,6 @@
   </modules>
 
   <properties>
-    <!-- The Maven version, also in swarmd/bom. Other programs depend on this default; bin/release passes -Drevision=0.N.0. -->
-    <revision>0.1.0-SNAPSHOT</revision>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
     <swarmd.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</swarmd.jvm.flags>
@@ -470,7 +465,7 @@
           <version>3.6.4</version>
           <executions>
             <execution>
-              <!-- For ProgramVersion, which is independent of the Maven version. -->
+              <!-- For ProgramVersion, which also has the time of the commit. -->
               <id>version-of-the-program</id>
               <phase>${program.version-phase}</phase>
               <goals>
@@ -491,7 +486,7 @@
           <version>3.5.0</version>
           <executions>
             <execution>
-              <!-- Scripts find a program's jar by a pattern, so none may remain from a build with another revision. -->
+              <!-- Scripts find jars by a pattern, so none may remain from a build with another revision. -->
               <id>jars-of-other-versions</id>
               <phase>${program.clean-phase}</phase>
               <goals>
@@ -504,9 +499,11 @@
                     <directory>${project.build.directory}</directory>
                     <includes>
                       <include>${project.artifactId}-*.jar</include>
+                      <include>lib/*-SNAPSHOT.*</include>
                     </includes>
                     <excludes>
-                      <exclude>${project.build.finalName}*.jar</exclude>
+                      <exclude>${project.build.finalName}.jar</exclude>
+                      <exclude>lib/*-${project.version}.*</exclude>
                     </excludes>
                   </fileset>
                 </filesets>

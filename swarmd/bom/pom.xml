@@ -14,11 +14,6 @@
     </license>
   </licenses>
 
-  <properties>
-    <!-- As in the root pom. -->
-    <revision>0.1.0-SNAPSHOT</revision>
-  </properties>
-
   <dependencyManagement>
     <dependencies>
       <dependency>

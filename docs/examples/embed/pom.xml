@@ -9,8 +9,8 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
-    <!-- What a plain "mvn install" of swarmd provides. A release is installed with -Drevision, such as 0.7.0. -->
-    <swarmd.version>0.1.0-SNAPSHOT</swarmd.version>
+    <!-- What a plain "mvn install" of swarmd provides. -->
+    <swarmd.version>0.8.0-SNAPSHOT</swarmd.version>
   </properties>
 
   <dependencyManagement>

@@ -10,17 +10,14 @@ import io.swarmd.testtools.Released;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The calls, fields and artifact ids of each release are still there, and each label says which release has added it. */
+/** The calls and fields of each release are still there, and each label says which release has added it. */
 class ReleasedNamesTest {
 
   private static final Path ROOT = Checkout.ROOT;
@@ -29,19 +26,6 @@ class ReleasedNamesTest {
   void everyCallAndFieldHasItsNameNumberAndType(Release release) throws IOException, ReflectiveOperationException {
     Set<String> today = Set.copyOf(WireLines.of(ROOT, getClass().getClassLoader()));
     assertThat(Released.lines(release, "wire").stream().filter(line -> !today.contains(line))).isEmpty();
-  }
-
-  @ParameterizedTest
-  @MethodSource(Released.EACH)
-  void everyArtifactIdIsBuiltOrRelocated(Release release) throws IOException {
-    Map<String, String> targets = new HashMap<>();
-    for (String module : Checkout.modules()) {
-      String pom = Files.readString(ROOT.resolve(module).resolve("pom.xml"));
-      String id = all("(?m)^  <artifactId>(.*)</artifactId>", pom).getFirst();
-      targets.put(id, all("<relocation>\\s*<artifactId>(.*)</artifactId>", pom).stream().findFirst().orElse(id));
-    }
-    assertThat(Released.lines(release, "artifacts")).as("add a pom to swarmd/bom/relocated").isSubsetOf(targets.keySet());
-    assertThat(targets.values()).isSubsetOf(targets.keySet());
   }
 
   @Test
@@ -57,20 +41,6 @@ class ReleasedNamesTest {
   void theManualListsItsVersionWithItsCommit(Release release) {
     assertThat(ROOT.resolve("docs/operate/upgrade.md")).content().contains("| " + release + " | `" + release.commit() + "` |");
     assertThat(ROOT.resolve("CHANGELOG.md")).content().contains("\n## " + release + " - 2");
-  }
-
-  @Test
-  void aPlainBuildHasTheMavenVersionOfAllReleases() throws IOException {
-    assertThat(ROOT.resolve(".mvn/maven.config")).content().doesNotContain("revision");
-    for (String module : Stream.concat(Stream.of("."), Checkout.modules().stream()).toList()) {
-      String pom = Files.readString(ROOT.resolve(module).resolve("pom.xml"));
-      assertThat(all("(?m)^ {2,4}<version>(.*)</version>", pom)).as("the version of %s", module).containsExactly("${revision}");
-      // A module inherits the default, and the plugin without which other projects cannot use its installed pom.
-      boolean inherits = pom.contains("<parent>");
-      assertThat(all("<revision>(.*)</revision>", pom)).as("the default in %s", module)
-          .isEqualTo(inherits ? List.of() : List.of("0.1.0-SNAPSHOT"));
-      assertThat(inherits || pom.contains("<goal>flatten</goal>")).as("whether the pom of %s is flattened", module).isTrue();
-    }
   }
 
   @Test
