@@ -18,7 +18,7 @@ jobs:
         with:
           persist-credentials: false
       - id: list
-        run: echo "groups=$(.ci/run --nightly-groups | jq -Rnc '[inputs]')" >> "$GITHUB_OUTPUT"
+        run: echo "groups=$(.ci/night-groups | jq -Rnc '[inputs]')" >> "$GITHUB_OUTPUT"
 
   group:
     needs: list

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GroupSelectionTest {
 
   private static final int FEW = 4;
+  private static final String PROTO = "proto/src/main/proto/";
 
   private static final List<String> FILES = new ArrayList<>();
   private static List<Group> groups;
@@ -63,10 +64,17 @@ class GroupSelectionTest {
     return FILES.stream().filter(path -> path.contains("/src/main/")).toList();
   }
 
-  private static List<String> selectedFor(String... paths) {
+  private static List<String> linesFor(String... paths) {
     byte[] input = (String.join("\n", paths) + "\n").getBytes(StandardCharsets.UTF_8);
-    return Output.of(new ProcessBuilder(Checkout.file(".ci/select-groups").toString()), input).orFail().lines()
-        .map(line -> line.split(" ")[0]).toList();
+    return Output.of(new ProcessBuilder(Checkout.file(".ci/select-groups").toString()), input).orFail().lines().toList();
+  }
+
+  private static List<String> selectedFor(String... paths) {
+    return linesFor(paths).stream().map(line -> line.split(" ")[0]).toList();
+  }
+
+  private static Output nightGroups(String day) {
+    return Output.of(new ProcessBuilder(Checkout.file(".ci/night-groups").toString(), day));
   }
 
   @Test
@@ -95,9 +103,9 @@ class GroupSelectionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"agent/pom.xml", "bin/swarmd.options", "proto/src/main/proto/swarmd/v1/raft.proto",
-    "core/model/src/main/java/io/swarmd/model/release/NewField.java", "unknown/src/main/java/New.java"})
-  void dependenciesOptionsFormatsAndUnknownPathsSelectAll(String path) {
+  @ValueSource(strings = {"pom.xml", "swarmd/pom.xml", "proto/pom.xml", "bin/swarmd.options", PROTO + "swarmd/v1/raft.proto",
+    PROTO + "docker/swarmkit/v1/objects.proto", PROTO + "swarmd/v1/keyring.proto", "unknown/src/main/java/New.java"})
+  void sharedDependenciesOptionsFormatsAndUnknownPathsSelectAll(String path) {
     assertThat(selectedFor("README.md", path)).isEqualTo(groups.stream().map(Group::name).toList());
   }
 
@@ -111,6 +119,33 @@ class GroupSelectionTest {
         .containsExactly("upgrade-faults");
     assertThat(selectedFor("agent/docker/src/test/java/io/swarmd/agent/docker/LogFramesTest.java")).isEmpty();
     assertThat(selectedFor("testing/guides/src/test/java/io/swarmd/guides/Page.java")).containsExactly("quickstart", "manual");
+  }
+
+  @Test
+  void aModulesPomSelectsTheGroupsOfItsFiles() {
+    assertThat(linesFor("core/restic/pom.xml"))
+        .containsExactly("volumes core/restic/pom.xml", "stack-backups core/restic/pom.xml");
+    assertThat(selectedFor("testing/guides/pom.xml")).containsExactly("quickstart", "manual");
+    assertThat(selectedFor("swarmd/packaging/pom.xml")).contains("servers", "arm").doesNotContain("seeds");
+  }
+
+  @Test
+  void aFeaturesProtoSelectsTheGroupsOfItsUsersAndTheUpgrade() {
+    assertThat(selectedFor(PROTO + "swarmd/v1/tunnel.proto")).contains("networks", "kernel", "upgrades")
+        .doesNotContain("stack-backups", "logins", "servers");
+    assertThat(selectedFor("agent/gossip/src/main/proto/networkdb.proto")).containsExactly("mixed-networks", "upgrades");
+  }
+
+  @Test
+  void groupsOnDebian12AndTheirTwinsTakeTurnsAtNight() {
+    List<String> twins = List.of("servers", "servers-12", "maintenance", "maintenance-12");
+    List<String> others = groups.stream().map(Group::name).filter(name -> !twins.contains(name)).toList();
+
+    assertThat(nightGroups("20000").orFail().lines()).contains("interop").containsAll(others).filteredOn(twins::contains)
+        .containsExactlyInAnyOrder("servers", "maintenance-12");
+    assertThat(nightGroups("20001").orFail().lines()).contains("interop").containsAll(others).filteredOn(twins::contains)
+        .containsExactlyInAnyOrder("servers-12", "maintenance");
+    assertThat(nightGroups("Monday")).matches(output -> !output.succeeded() && output.text().contains("night-groups [DAY]"));
   }
 
   @Test

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which longer tests {@code .ci/run --changed} runs. */
 class TestSelectionTest {
@@ -44,8 +46,21 @@ class TestSelectionTest {
   }
 
   @Test
-  void anUnknownPathSelectsEverything() {
-    assertThat(selectedFor("README.md", "agent/pom.xml")).containsExactly("all, because of agent/pom.xml");
+  void aModulesPomSelectsWhatItsFilesSelect() {
+    assertThat(selectedFor("agent/images/pom.xml"))
+        .containsExactly("testing/interop -Dtest=*Images*Test,RoutesTest", "testing/architecture", "agent/images");
+  }
+
+  @Test
+  void aFeaturesProtoSelectsWhatItsUsersSelect() {
+    assertThat(selectedFor("proto/src/main/proto/swarmd/v1/tunnel.proto")).contains("agent/network", "scheduler/allocator")
+        .anyMatch(line -> line.contains("PublicAddressesTest")).doesNotContain("swarmd/backups", "raft-store");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"pom.xml", "swarmd/pom.xml", "proto/src/main/proto/docker/swarmkit/v1/types.proto", "unknown/file"})
+  void sharedAndUnknownPathsSelectEverything(String path) {
+    assertThat(selectedFor("README.md", path)).containsExactly("all, because of " + path);
   }
 
   /** Otherwise a test that is renamed would silently drop out. */

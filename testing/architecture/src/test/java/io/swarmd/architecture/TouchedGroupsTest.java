@@ -41,7 +41,8 @@ class TouchedGroupsTest {
 
   @BeforeEach
   void createRepository() throws IOException {
-    for (String script : List.of(".ci/run", ".ci/common.sh", ".ci/group-results", ".ci/select-groups", "bin/java25.sh")) {
+    for (String script : List.of(".ci/run", ".ci/common.sh", ".ci/group-results", ".ci/select-groups", ".ci/affected-files",
+        "bin/java25.sh")) {
       Files.createDirectories(repository.resolve(script).getParent());
       Files.copy(Checkout.file(script), repository.resolve(script), StandardCopyOption.COPY_ATTRIBUTES);
     }
