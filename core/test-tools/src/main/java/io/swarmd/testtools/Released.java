@@ -6,7 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** The lists that {@code bin/record-release} recorded for a release. Each holds what the release added to earlier ones. */
+/** The data and lists that {@code bin/record-release} recorded for a release. */
 public final class Released {
 
   /** For {@code @MethodSource}: a test runs once for each release. */

@@ -4,8 +4,7 @@ import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.dockerapi.http.UnixRequest;
-import io.swarmd.model.release.Release;
-import io.swarmd.testtools.Released;
+import io.swarmd.testtools.DocumentedEndpoints;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.util.List;
@@ -45,7 +44,7 @@ class OtherSitesTest {
   @Test
   @Tag("engine-61")
   void crossSiteRequestsAreRejected() throws IOException {
-    List<String> calls = Release.released().stream().flatMap(release -> Released.lines(release, "routes").stream()).toList();
+    List<String> calls = DocumentedEndpoints.requests();
     assertThat(calls).contains("POST /swarm/leave");
     for (String call : calls) {
       assertThat(request(call, "Sec-Fetch-Site: cross-site")).as(call).startsWith(REJECTED);

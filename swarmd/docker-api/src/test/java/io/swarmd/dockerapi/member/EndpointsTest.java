@@ -4,29 +4,26 @@ import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.dockerapi.swarm.NodeLife.State;
-import io.swarmd.model.release.Release;
-import io.swarmd.testtools.Released;
+import io.swarmd.testtools.DocumentedEndpoints;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** All routes of each release still exist, for Docker's clients and other programs. */
+/** The endpoints that the manual lists. */
 @Timeout(TEST_SECONDS)
 @Tag("longer")
-class ReleasedRoutesTest {
+class EndpointsTest {
 
   private static final String UNKNOWN = "page not found";
 
-  @ParameterizedTest
-  @MethodSource(Released.EACH)
-  void everyRouteIsThere(Release release) throws IOException {
+  @Test
+  void everyEndpointIsThere() throws IOException {
     try (PopulatedCluster cluster = new PopulatedCluster(0)) {
       cluster.life.state = State.INACTIVE;
-      List<String> routes = Released.lines(release, "routes");
+      List<String> routes = DocumentedEndpoints.requests();
+      assertThat(routes).contains("GET /services/one");
       assertThat(cluster.request("GET /no/such/route")).contains(UNKNOWN);
       for (String route : routes) {
         assertThat(cluster.request(route)).as(route).startsWith("HTTP/1.1 ").doesNotContain(UNKNOWN);

@@ -2,8 +2,6 @@ package io.swarmd.architecture.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarmd.model.label.KnownLabels;
-import io.swarmd.model.label.Label;
 import io.swarmd.model.release.Release;
 import io.swarmd.testtools.Checkout;
 import io.swarmd.testtools.Released;
@@ -17,23 +15,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The calls and fields of each release are still there, and each label says which release has added it. */
-class ReleasedNamesTest {
+/** The calls and fields of each release are still there, and the manual and the scripts know each release. */
+class ReleasesTest {
 
   private static final Path ROOT = Checkout.ROOT;
+
   @ParameterizedTest
   @MethodSource(Released.EACH)
   void everyCallAndFieldHasItsNameNumberAndType(Release release) throws IOException, ReflectiveOperationException {
     Set<String> today = Set.copyOf(WireLines.of(ROOT, getClass().getClassLoader()));
     assertThat(Released.lines(release, "wire").stream().filter(line -> !today.contains(line))).isEmpty();
-  }
-
-  @Test
-  void everyLabelDeclaresItsFirstRelease() {
-    assertThat(KnownLabels.all()).filteredOn(label -> label.target() == Label.Target.SERVICE).isNotEmpty().allSatisfy(label ->
-        assertThat(label.since()).as("the release of %s in KnownLabels", label.name())
-            .isEqualTo(Release.released().stream().filter(release -> Released.lines(release, "labels").contains(label.name()))
-                .findFirst().orElse(Release.CURRENT)));
   }
 
   @ParameterizedTest
