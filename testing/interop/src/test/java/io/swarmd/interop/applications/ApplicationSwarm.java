@@ -2,8 +2,8 @@ package io.swarmd.interop.applications;
 
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.beside.Engines;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
@@ -14,12 +14,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** One server whose Engine has the images of the applications, and a machine for clients. Tests can share it concurrently. */
 public final class ApplicationSwarm implements AutoCloseable {
 
-  private final Engines engines = new Engines(_ -> Engine.program());
   private final AtomicInteger lastPort = new AtomicInteger(8080);
   private final MachineSwarm machines;
 
   public ApplicationSwarm() throws IOException {
-    machines = MachineSwarm.start(1, 1, engines);
+    machines = MachineSwarm.builder().managers(1).executor(TaskExecutor.containers()).start();
     try {
       ApplicationImages.loadInto(engine());
     } catch (RuntimeException | Error failure) {
@@ -39,7 +38,7 @@ public final class ApplicationSwarm implements AutoCloseable {
   }
 
   public Engine engine() {
-    return engines.of(server());
+    return machines.engineOf(server());
   }
 
   public Machine client() {

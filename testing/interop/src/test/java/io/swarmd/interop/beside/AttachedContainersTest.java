@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.swarmd.identity.file.StoredNode;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
+import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.testtools.engine.Engine;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
@@ -19,16 +21,15 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(600)
 class AttachedContainersTest {
 
-  private final Engines engines = new Engines(_ -> Engine.program());
   private MachineSwarm machines;
   private Swarmd node;
   private Engine engine;
 
   @BeforeEach
   void start() throws IOException {
-    machines = MachineSwarm.start(1, 1, engines);
+    machines = MachineSwarm.builder().managers(1).executor(TaskExecutor.containers()).start();
     node = machines.nodes().getFirst();
-    engine = engines.of(node);
+    engine = machines.engineOf(node);
     docker("network create -d overlay --attachable --ipv6 --subnet 10.7.0.0/24 --subnet fd00:7::/64 front");
     docker("network create local");
   }

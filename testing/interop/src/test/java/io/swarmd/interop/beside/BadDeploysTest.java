@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.swarmd.interop.Swarm;
+import io.swarmd.interop.fixture.PythonImage;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.Tools;
 import io.swarmd.testtools.engine.Output;

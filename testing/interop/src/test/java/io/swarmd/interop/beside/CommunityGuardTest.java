@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.interop.stack.Shop;
 import io.swarmd.testtools.engine.Daemon;
 import io.swarmd.testtools.engine.Output;

@@ -1,5 +1,6 @@
 package io.swarmd.interop.beside;
 
+import io.swarmd.interop.fixture.PythonImage;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.EngineImage;
 import java.io.IOException;

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.EngineImage;
 import io.swarmd.testtools.engine.Folder;
@@ -14,6 +15,7 @@ import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -67,16 +69,16 @@ class CommunityProgramsTest {
 
   @Test
   void onNodesThatRunSwarmd() throws IOException {
-    Engines engines = new Engines(machine -> Engine.program());
-    try (MachineSwarm swarm = MachineSwarm.start(1, 2, (machine, directory) -> {
-      prepare(machine, directory.resolve("engine/docker.sock"));
-      return engines.prepare(machine, directory);
-    })) {
-      swarm.nodes().forEach(node -> CommunityImages.importInto(engines.of(node)));
+    try (MachineSwarm swarm = MachineSwarm.builder().managers(1).workers(1).executor(TaskExecutor.containers())
+        .setUp((machine, directory) -> {
+          prepare(machine, directory.resolve("engine/docker.sock"));
+          return List.of();
+        }).start()) {
+      swarm.nodes().forEach(node -> CommunityImages.importInto(swarm.engineOf(node)));
       manager = swarm.running();
       docker("network create --driver overlay proxy");
       deploy("swarmpit", "shepherd", "flow", "books", "portainer", "visualizer", "monitoring");
-      assertAutoUpdated(engines.of(manager));
+      assertAutoUpdated(swarm.engineOf(manager));
       isServed();
       findTheirNodes();
       awaitLine("swarmpit_app", "measured (\\d+) of \\1 tasks on 2 nodes");

@@ -5,7 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
 import io.swarmd.interop.stack.Shop;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -24,11 +25,9 @@ class CommunityStackTest {
   private static final String NAME = "community";
 
   private final MachineSwarm machines;
-  private final Engines engines;
 
-  CommunityStackTest(Shop shop, Engines engines) {
+  CommunityStackTest(Shop shop) {
     this.machines = shop.machines();
-    this.engines = engines;
   }
 
   @Test
@@ -41,8 +40,8 @@ class CommunityStackTest {
       awaitLines("agent", "agents on " + machines.nodes().size() + " nodes");
       awaitLines("proxy", "virtual address 200", "task on m\\d 200");
       awaitLines("timer", "run 1", "run 2");
-      assertThat(engines.of(manager).docker("inspect", "--format", "{{range .Mounts}}{{.Source}} {{end}}",
-          engines.of(manager).container(NAME + "_agent").orElseThrow()).orFail())
+      assertThat(machines.engineOf(manager).docker("inspect", "--format", "{{range .Mounts}}{{.Source}} {{end}}",
+          machines.engineOf(manager).container(NAME + "_agent").orElseThrow()).orFail())
           .contains(manager.dockerHost().replace("unix://", ""));
     } finally {
       manager.docker("stack", "rm", NAME).orFail();

@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.swarmd.api.Task;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
+import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.interop.stack.Shop;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.testtools.engine.Daemon;
@@ -68,12 +70,10 @@ class ContainerAccessTest {
   @BeforeAll
   static void start() throws IOException {
     Machine.needPrograms();
-    Engines engines = new Engines(machine -> Engine.program());
-    machines = MachineSwarm.start(MACHINES, MACHINES, (machine, directory) -> {
-      return Stream.concat(engines.prepare(machine, directory).stream(),
-          Stream.of("--listen-engine-api", "unix://" + teamSocket(directory) + ",team=shop",
-              "--listen-engine-api", "unix://" + directory.resolve("view.sock") + ",role=viewer")).toList();
-    });
+    machines = MachineSwarm.builder().managers(MACHINES).executor(TaskExecutor.containers())
+        .setUp((_, directory) -> List.of("--listen-engine-api", "unix://" + teamSocket(directory) + ",team=shop",
+            "--listen-engine-api", "unix://" + directory.resolve("view.sock") + ",role=viewer"))
+        .start();
     Swarmd leader = machines.leader();
     List<Swarmd> others = machines.nodes().stream().filter(node -> node != leader).toList();
     entry = others.getFirst();

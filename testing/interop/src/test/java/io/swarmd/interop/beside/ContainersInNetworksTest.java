@@ -6,7 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.swarmd.api.Task;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
 import io.swarmd.interop.stack.Shop;
 import io.swarmd.testtools.engine.Daemon;
 import io.swarmd.testtools.engine.Output;
@@ -27,13 +28,11 @@ class ContainersInNetworksTest {
   private static final int TAKEN_PORT = 8090;
 
   private final Shop shop;
-  private final Engines engines;
   private final MachineSwarm machines;
   private final Swarmd first;
 
-  ContainersInNetworksTest(Shop shop, Engines engines) {
+  ContainersInNetworksTest(Shop shop) {
     this.shop = shop;
-    this.engines = engines;
     this.machines = shop.machines();
     this.first = machines.nodes().getFirst();
   }
@@ -95,7 +94,7 @@ class ContainersInNetworksTest {
   }
 
   private String address(String container, String name) {
-    return engines.of(first).docker("exec", container, "getent", "ahostsv4", name).text().split(" ")[0];
+    return machines.engineOf(first).docker("exec", container, "getent", "ahostsv4", name).text().split(" ")[0];
   }
 
   private void createService(String name, String network, String mode) {
@@ -116,7 +115,7 @@ class ContainersInNetworksTest {
   @Tag("containers-6")
   @Tag("containers-10")
   void containersStartedByHandMeetServicesAndMoveBetweenNetworks() {
-    engines.of(first).docker("network", "create", "--subnet", "10.77.0.0/24", "near").orFail();
+    machines.engineOf(first).docker("network", "create", "--subnet", "10.77.0.0/24", "near").orFail();
     docker("network", "create", "-d", "overlay", "--attachable", "--subnet", "10.77.0.0/24", "one");
     // The first subnet has room for one container only, so the others are in the second.
     docker("network", "create", "-d", "overlay", "--attachable", "--subnet", "10.78.0.0/30", "--subnet", "10.79.0.0/24", "two");
@@ -131,22 +130,22 @@ class ContainersInNetworksTest {
         .map(address -> address.getAddr().replaceAll("/.*", "")).filter(address -> address.startsWith("10.77.")).findFirst()
         .orElseThrow();
     assertThat(address("mover", "db")).as("not the container of this name").isEqualTo(service);
-    assertThat(engines.of(first).docker("exec", "mover", "bash", "-c", "exec 3<> /dev/tcp/db/80").orFail()).isEmpty();
+    assertThat(machines.engineOf(first).docker("exec", "mover", "bash", "-c", "exec 3<> /dev/tcp/db/80").orFail()).isEmpty();
     docker("network", "connect", "two", "mover");
     docker("network", "connect", "three", "mover");
     for (String name : List.of("db", "cache", "queue")) {
-      await(name).atMost(Swarm.PATIENCE).until(() -> engines.of(first)
+      await(name).atMost(Swarm.PATIENCE).until(() -> machines.engineOf(first)
           .docker("exec", "mover", "bash", "-c", "exec 3<> /dev/tcp/" + name + "/80").succeeded());
     }
     docker("network", "disconnect", "two", "mover");
     await("cache is unknown").atMost(Swarm.PATIENCE).until(() -> address("mover", "cache").isEmpty());
-    assertThat(engines.of(first).docker("exec", "mover", "bash", "-c",
+    assertThat(machines.engineOf(first).docker("exec", "mover", "bash", "-c",
         "exec 3<> /dev/tcp/db/80 4<> /dev/tcp/queue/80").orFail()).isEmpty();
 
     docker("rm", "-f", "db", "mover");
     List.of("db", "cache", "queue").forEach(machines.swarm()::remove);
     removeNetworks("one", "two", "three");
-    engines.of(first).docker("network", "rm", "near").orFail();
+    machines.engineOf(first).docker("network", "rm", "near").orFail();
   }
 
   @Test
@@ -156,7 +155,7 @@ class ContainersInNetworksTest {
         "--network", "shop_back", "--no-resolve-image", PythonImage.NAME, "/usr/bin/python3", "-m", "http.server", "80");
     String container = machines.swarm().awaitRunning("bridged", 1).getFirst().getStatus().getContainer().getContainerId();
     for (String change : List.of("connect", "disconnect")) {
-      engines.of(first).docker("network", change, "bridge", container).orFail();
+      machines.engineOf(first).docker("network", change, "bridge", container).orFail();
       for (Swarmd entry : machines.nodes()) {
         await(change + " by " + entry.machine().name()).atMost(Swarm.PATIENCE).until(() ->
             Shop.get(machines.client(), machines.ipv4(entry.machine()) + ":7100").succeeded());

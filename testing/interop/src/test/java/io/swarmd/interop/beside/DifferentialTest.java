@@ -8,6 +8,8 @@ import io.swarmd.interop.differential.Comparison;
 import io.swarmd.interop.differential.ObjectCalls;
 import io.swarmd.interop.differential.SwarmClient;
 import io.swarmd.interop.differential.TaskCalls;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
 import io.swarmd.testtools.Seeds;
 import io.swarmd.testtools.engine.Engine;
 import java.io.IOException;
@@ -26,12 +28,12 @@ class DifferentialTest {
   private static final int CALLS_PER_SEED = 100;
 
   @Test
-  void responsesMatchDockers(SharedEngines.Cluster cluster) throws IOException {
+  void responsesMatchDockers(MachineSwarm machines) throws IOException {
     try (StockManager stock = StockManager.start()) {
       Engine worker = stock.joinEngine("joined");
       List.of(stock.engine(), worker).forEach(PythonImage::importInto);
       String version = worker.docker("version", "--format", "{{.Server.APIVersion}}").orFail();
-      List<Swarmd> nodes = cluster.machines().nodes();
+      List<Swarmd> nodes = machines.nodes();
       Comparison comparison = new Comparison(new SwarmClient(version, stock.engine().address(), worker.address()),
           new SwarmClient(version, nodes.get(0).dockerHost(), nodes.get(1).dockerHost()));
       run(comparison);

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Random;
 
 /** Kills an Engine and starts it again. Its containers keep running, so no request may fail. */
-record EngineKilled(Engines engines) implements RandomFault {
+record EngineKilled() implements RandomFault {
 
   @Override
   public List<ExplainedFault> inject(Shop shop, Random random) {
-    List<Engine> all = shop.machines().nodes().stream().map(engines::of).toList();
+    List<Engine> all = shop.machines().nodes().stream().map(shop.machines()::engineOf).toList();
     Engine engine = all.get(random.nextInt(all.size()));
     engine.kill();
     engine.start();

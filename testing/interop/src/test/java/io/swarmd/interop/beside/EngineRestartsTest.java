@@ -6,7 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.swarmd.api.Task;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
 import io.swarmd.interop.stack.Shop;
 import io.swarmd.testtools.engine.Engine;
 import java.time.Duration;
@@ -33,12 +34,10 @@ class EngineRestartsTest {
   private static final int PUBLISHED = 7000;
 
   private final Shop shop;
-  private final Engines engines;
   private final MachineSwarm machines;
 
-  EngineRestartsTest(Shop shop, Engines engines) {
+  EngineRestartsTest(Shop shop) {
     this.shop = shop;
-    this.engines = engines;
     this.machines = shop.machines();
   }
 
@@ -90,7 +89,7 @@ class EngineRestartsTest {
   @Tag("containers-12")
   void noConnectionBreaksWhenAnEngineLeavesItsContainersRunning() {
     Swarmd node = machines.nodes().getFirst();
-    Engine engine = engines.of(node);
+    Engine engine = machines.engineOf(node);
     Set<String> before = runningTasks();
     Task here = keeperOn(node);
     try (StoreConnection inside = inside(node); StoreConnection outside = outside(node)) {
@@ -122,10 +121,10 @@ class EngineRestartsTest {
   void tasksHaveTheirNetworksAgainAfterTheEndOfTheirEngineAndAfterAReboot() {
     Swarmd node = machines.nodes().getLast();
     assertThat(node.machine().name()).isEqualTo(SharedShop.STOPS_CONTAINERS);
-    engines.of(node).stop();
+    machines.engineOf(node).stop();
     // An Engine that is stopping still starts the successor of a task, which then ends with it.
     Set<String> before = runningTasks();
-    engines.of(node).start();
+    machines.engineOf(node).start();
     awaitReplacement(before, node);
 
     Set<String> then = runningTasks();
@@ -141,7 +140,7 @@ class EngineRestartsTest {
   @Tag("containers-11")
   void containersExitingWhileDaemonIsDownLeakNothing() {
     Swarmd node = machines.nodes().get(1);
-    Engine engine = engines.of(node);
+    Engine engine = machines.engineOf(node);
     node.kill();
     try {
       engine.docker("rm", "-f", engine.container("keeper").orElseThrow()).orFail();

@@ -1,11 +1,12 @@
 package io.swarmd.interop.beside;
 
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
+import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.interop.stack.CommonFault;
-import io.swarmd.interop.stack.MachineSwarm;
 import io.swarmd.interop.stack.RandomFault;
 import io.swarmd.interop.stack.Shop;
 import io.swarmd.interop.stack.Soak;
-import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -23,10 +24,10 @@ class EnginesSoakTest {
   @Test
   void everyFailedRequestIsExplained() throws IOException {
     Machine.needPrograms();
-    Engines engines = new Engines(machine -> Engine.program("--live-restore"));
-    try (MachineSwarm machines = MachineSwarm.start(MACHINES, MACHINES, engines)) {
+    try (MachineSwarm machines = MachineSwarm.builder().managers(MACHINES)
+        .executor(TaskExecutor.containers("--live-restore")).start()) {
       List<RandomFault> troubles = new ArrayList<>(List.of(CommonFault.values()));
-      troubles.add(new EngineKilled(engines));
+      troubles.add(new EngineKilled());
       new Soak(new Shop(machines, PythonImage.NAME), PER_SECOND, troubles).run();
     }
   }

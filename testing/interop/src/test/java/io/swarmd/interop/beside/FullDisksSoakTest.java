@@ -6,8 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmctl;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.interop.podman.Podman;
-import io.swarmd.interop.stack.MachineSwarm;
 import io.swarmd.model.node.DiskLabels;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.Tools;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("soak")
 @Needs({Tools.ROOT, "podman", "dockerd", "docker", "containerd", "ip", "nsenter", "unshare", "bash"})
 @Timeout(900)
-class FullDisksSoakTest implements MachineSwarm.Executors {
+class FullDisksSoakTest {
 
   private static final String BUILDER = "m1";
   private static final String WORKER = "m2";
@@ -48,13 +49,7 @@ class FullDisksSoakTest implements MachineSwarm.Executors {
   private Swarmctl swarmctl;
   private Podman podman;
 
-  @Override
-  public BuiltProgram program() {
-    return new BuiltProgram("swarmd").with("-Dswarmd.disk.never-nearly-full=false");
-  }
-
-  @Override
-  public List<String> prepare(Machine machine, Path directory) {
+  private List<String> prepare(Machine machine, Path directory) {
     Path own = directory.resolve("engine");
     disks.put(machine.name(), own.resolve("root"));
     machine.run("bash", "-e", "-c", "mkdir -p $0/root /run/docker; mount -t tmpfs tmpfs /run/docker;"
@@ -73,8 +68,9 @@ class FullDisksSoakTest implements MachineSwarm.Executors {
 
   @BeforeEach
   void start() throws IOException {
-    machines = MachineSwarm.start(1, ALL.size(), this);
-    machines.heartbeat("20s");
+    machines = MachineSwarm.builder().managers(1).workers(ALL.size() - 1).heartbeat("20s")
+        .program(new BuiltProgram("swarmd").with("-Dswarmd.disk.never-nearly-full=false"))
+        .executor(TaskExecutor.DETECTED).setUp(this::prepare).start();
     swarmctl = machines.swarm().swarmctl();
     // Containers of ended tasks would keep their images.
     docker(BUILDER, "swarm", "update", "--task-history-limit", "1");

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
+import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.testtools.engine.Engine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,10 +25,10 @@ class ImageStoreChangeTest {
   @Test
   void builtServiceReturnsFromTheSavedCopy() throws IOException {
     assumeTrue(System.getenv("OTHER_ENGINE") != null, "OTHER_ENGINE names no later Engine");
-    Engines engines = new Engines(_ -> Engine.program("--storage-driver=overlay2"));
-    try (MachineSwarm machines = MachineSwarm.start(1, 1, engines)) {
+    try (MachineSwarm machines = MachineSwarm.builder().managers(1)
+        .executor(TaskExecutor.containers("--storage-driver=overlay2")).start()) {
       Swarmd server = machines.leader();
-      Engine classic = engines.of(server);
+      Engine classic = machines.engineOf(server);
       classic.docker("create", "--name", "building", PythonImage.NAME, "sleep", "1000").orFail();
       String built = classic.docker("commit", "building", "myapp:1").orFail();
       server.docker("service", "create", "-d", "--name", "web", "--no-resolve-image", "--stop-grace-period", "0s", "myapp:1")

@@ -6,7 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.swarmd.api.Task;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
 import io.swarmd.testtools.engine.Engine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,14 +37,12 @@ class ImagesBetweenNodesTest {
   private static final int MACHINES = SharedEngines.MACHINES;
 
   private static MachineSwarm machines;
-  private static Engines engines;
   private static Swarmd manager;
   private static int builds;
 
   @BeforeAll
-  static void start(SharedEngines.Cluster cluster) {
-    engines = cluster.engines();
-    machines = cluster.machines();
+  static void start(MachineSwarm shared) {
+    machines = shared;
     manager = machines.leader();
   }
 
@@ -53,7 +52,7 @@ class ImagesBetweenNodesTest {
   }
 
   private static void build(Swarmd node, String name) {
-    Engine engine = engines.of(node);
+    Engine engine = machines.engineOf(node);
     engine.docker("run", "--name", "building", PythonImage.NAME, "bash", "-c", "echo " + ++builds + " > /built").orFail();
     engine.docker("commit", "--change", "CMD [\"bash\", \"-c\", \"sleep 1000\"]", "building", name).orFail();
     engine.docker("rm", "building").orFail();
@@ -61,7 +60,7 @@ class ImagesBetweenNodesTest {
 
   /** The builds that a service's containers run, on all machines. */
   private static Set<String> running(String service) {
-    return machines.nodes().stream().map(engines::of).flatMap(engine -> engine.containers(service).stream()
+    return machines.nodes().stream().map(machines::engineOf).flatMap(engine -> engine.containers(service).stream()
         .map(container -> engine.in(container, "cat /built").text().strip())).collect(Collectors.toSet());
   }
 
@@ -88,8 +87,8 @@ class ImagesBetweenNodesTest {
     manager.docker("service", "create", "--name", "web", "--mode", "global", "--stop-grace-period", "0s", "myapp:1").orFail();
     awaitBuild("web", builds);
     for (Swarmd node : machines.nodes()) {
-      assertThat(engines.of(node).docker("ps", "--format", "{{.Image}}").orFail()).isEqualTo("myapp:1");
-      assertThat(engines.of(node).docker("images", "--format", "{{.Repository}}").orFail()).doesNotContain("127.0.0.1");
+      assertThat(machines.engineOf(node).docker("ps", "--format", "{{.Image}}").orFail()).isEqualTo("myapp:1");
+      assertThat(machines.engineOf(node).docker("images", "--format", "{{.Repository}}").orFail()).doesNotContain("127.0.0.1");
     }
     build(manager, "myapp:1");
     manager.docker("service", "update", "--image", "myapp:1", "web").orFail();
@@ -101,7 +100,7 @@ class ImagesBetweenNodesTest {
   /** Docker 29 and deployment tools send no digest. */
   @Test
   void tagResolvesToManagersImageAtEachDeploy() {
-    Engine engine = engines.of(manager);
+    Engine engine = machines.engineOf(manager);
     build(manager, "release:1");
     engine.docker("tag", "release:1", "app:latest").orFail();
     manager.docker("service", "create", "-d", "--name", "app", "--mode", "global", "--stop-grace-period", "0s",
@@ -125,7 +124,7 @@ class ImagesBetweenNodesTest {
     build(manager, "idle:1");
     manager.docker("service", "create", "-d", "--name", "idle", "--replicas", "0", "--no-resolve-image", "idle:1").orFail();
     String first = machines.swarm().service("idle").orElseThrow().getResolvedImage().getId();
-    engines.of(manager).docker("tag", PythonImage.NAME, "idle:1").orFail();
+    machines.engineOf(manager).docker("tag", PythonImage.NAME, "idle:1").orFail();
     manager.docker("service", "scale", "-d", "idle=0").orFail();
     assertThat(machines.swarm().service("idle").orElseThrow().getResolvedImage().getId()).isNotEmpty().isEqualTo(first);
     machines.swarm().swarmctl().run("service", "update", "--detach", "--image", "idle:1", "idle").orFail();
@@ -150,7 +149,7 @@ class ImagesBetweenNodesTest {
         """.formatted(PythonImage.NAME)).toString();
     machines.swarm().swarmctl().run("stack", "deploy", "-d", "--resolve-image", "never", "-c", file, "files").orFail();
     awaitGreeting("one");
-    Engine engine = engines.of(machines.nodes().getLast());
+    Engine engine = machines.engineOf(machines.nodes().getLast());
     assertThat(engine.in(engine.containers("files_web").getFirst(),
         "python3 -c 'import os; print(oct(os.stat(\"/conf/key\").st_mode))'; echo > /conf/key").text())
         .contains("0o100600", "Read-only file system");
@@ -188,7 +187,7 @@ class ImagesBetweenNodesTest {
         Swarmd node = machines.nodes().stream()
             .filter(each -> machines.swarm().awaitReady(each.machine().name()).getId().equals(task.getNodeId())).findAny()
             .orElseThrow();
-        Engine engine = engines.of(node);
+        Engine engine = machines.engineOf(node);
         String container = task.getStatus().getContainer().getContainerId();
         await("it counts").atMost(Swarm.PATIENCE).until(() -> !engine.docker("logs", container).orFail().isEmpty());
         assertThat(engine.docker("logs", container).orFail().lines().findFirst()).contains(Integer.toString(counted + 1));
@@ -240,14 +239,14 @@ class ImagesBetweenNodesTest {
   }
 
   private static String inLarge(Swarmd node, String line) {
-    String files = engines.of(node).docker("volume", "inspect", "-f", "{{.Mountpoint}}", "large").orFail();
+    String files = machines.engineOf(node).docker("volume", "inspect", "-f", "{{.Mountpoint}}", "large").orFail();
     return node.machine().run("bash", "-ec", "cd " + files + "; " + line).orFail();
   }
 
   private static void moveLarge(Swarmd from, Swarmd to, Optional<Swarmd> killed) {
     String sums = inLarge(from, "sha256sum part*");
     String target = machines.swarm().awaitReady(to.machine().name()).getId();
-    String files = engines.of(to).docker("info", "-f", "{{.DockerRootDir}}").orFail() + "/volumes/large/_data";
+    String files = machines.engineOf(to).docker("info", "-f", "{{.DockerRootDir}}").orFail() + "/volumes/large/_data";
     // The files of an old copy on the target are older than this.
     long began = Instant.now().getEpochSecond();
     availability(to, "active");
@@ -268,7 +267,7 @@ class ImagesBetweenNodesTest {
     assertThat(inLarge(to, "sha256sum part*")).isEqualTo(sums).isEqualTo(inLarge(from, "sha256sum part*"));
     for (Swarmd node : List.of(from, to)) {
       await("no helper is left").atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(
-          engines.of(node).docker("ps", "-a").orFail() + engines.of(node).docker("images").orFail())
+          machines.engineOf(node).docker("ps", "-a").orFail() + machines.engineOf(node).docker("images").orFail())
           .doesNotContain("swarmd-volume-copy"));
     }
   }

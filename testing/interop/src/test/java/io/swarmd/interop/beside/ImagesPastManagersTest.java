@@ -3,7 +3,8 @@ package io.swarmd.interop.beside;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
 import io.swarmd.testtools.engine.Engine;
 import java.util.Arrays;
 import java.util.List;
@@ -24,15 +25,13 @@ class ImagesPastManagersTest {
   private static final long BYTES = 30_000_000;
 
   private static MachineSwarm machines;
-  private static Engines engines;
   private static Swarmd manager;
   private static Swarmd source;
   private static Swarmd reader;
 
   @BeforeAll
-  static void start(SharedEngines.Cluster cluster) {
-    engines = cluster.engines();
-    machines = cluster.machines();
+  static void start(MachineSwarm shared) {
+    machines = shared;
     manager = machines.nodes().get(0);
     source = machines.nodes().get(1);
     reader = machines.nodes().get(2);
@@ -40,7 +39,7 @@ class ImagesPastManagersTest {
 
   /** Adds a layer to an image on the first worker and has both workers run it. */
   private static void run(String name) {
-    Engine engine = engines.of(source);
+    Engine engine = machines.engineOf(source);
     engine.docker("run", "--name", "building", PythonImage.NAME, "bash", "-c",
         "python3 -c 'import os; os.write(1, os.urandom(" + BYTES + "))' > /layer").orFail();
     engine.docker("commit", "--change", "CMD [\"bash\", \"-c\", \"sleep 1000\"]", "building", name + ":1").orFail();

@@ -5,7 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
+import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.Lan;
 import io.swarmd.testtools.engine.Machine;
@@ -50,14 +52,12 @@ class Ipv6CallersTest {
       print(caller.recv(99).decode().replace("::ffff:", ""), end="")
       """;
 
-  private static Engines engines;
   private static MachineSwarm machines;
 
   @BeforeAll
   static void start() throws IOException {
     Machine.needPrograms();
-    engines = new Engines(machine -> Engine.program());
-    machines = MachineSwarm.start(1, 2, engines, Lan::atProvider);
+    machines = MachineSwarm.builder().managers(1).workers(1).executor(TaskExecutor.containers()).network(Lan::atProvider).start();
   }
 
   @AfterAll
@@ -110,7 +110,7 @@ class Ipv6CallersTest {
     Swarmd node = machines.nodes().getFirst();
     assertThat(call(machines.client(), "tcp", machines.ipv6(node.machine()), 7002)).as("the Engine answers").isNotEmpty();
 
-    Engine engine = engines.of(node);
+    Engine engine = machines.engineOf(node);
     engine.docker("restart", engine.container("web").orElseThrow()).orFail();
     await("another container").atMost(Swarm.PATIENCE).until(() -> engine.container("web").isPresent());
     assertResponds();
@@ -123,7 +123,7 @@ class Ipv6CallersTest {
     create("inside", "--network", "back", "--restart-condition", "none", "--sysctl", "net.ipv6.conf.lo.disable_ipv6=0",
         PythonImage.NAME, "/usr/bin/python3", "-c", SERVE);
     assertResponds();
-    Engine engine = engines.of(machines.nodes().getFirst());
+    Engine engine = machines.engineOf(machines.nodes().getFirst());
     assertThat(engine.docker("logs", engine.container("inside").orElseThrow()).text())
         .as("a setting for programs that look for IPv6 only when they start").contains("lo");
 

@@ -5,7 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
+import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.testtools.Checkout;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.Machine;
@@ -55,13 +57,11 @@ class LocalVolumesSoakTest {
       """;
 
   private MachineSwarm machines;
-  private Engines engines;
 
   @BeforeEach
   void start() throws IOException {
     Machine.needPrograms();
-    engines = new Engines(_ -> List.of("dockerd"));
-    machines = MachineSwarm.start(1, 3, engines);
+    machines = MachineSwarm.builder().managers(1).workers(2).executor(TaskExecutor.containersOfInstalledEngine()).start();
   }
 
   @AfterEach
@@ -75,13 +75,13 @@ class LocalVolumesSoakTest {
   void rowsOfAContainerOutliveUpdatesDrainsAndTheStack() throws IOException {
     Swarmd first = machines.nodes().get(1);
     Swarmd second = machines.nodes().get(2);
-    Engine engine = engines.of(first);
+    Engine engine = machines.engineOf(first);
     engine.docker("run", "-d", "--name", "shop-db-1", "--network", "none", "--label", "com.docker.compose.project=shop", "-v",
         "shop_data:/data", PythonImage.NAME, "bash", "-c", "echo 0 > /data/rows; exec sleep 1000").orFail();
     assertThat(deploy(1).text()).contains("by the container shop-db-1", "docker compose down", "Nothing was changed");
     await().atMost(Swarm.PATIENCE).until(() -> engine.in("shop-db-1", "cat /data/rows").text().contains("0"));
     engine.docker("rm", "-f", "shop-db-1").orFail();
-    engines.of(second).docker("volume", "create", "shop_data").orFail();
+    machines.engineOf(second).docker("volume", "create", "shop_data").orFail();
     assertThat(deploy(1).text()).contains(name(first) + " (2 B, changed ", name(second) + " (0 B, changed ");
     swarmctl("volume", "rm", "-y", "shop_data", "--node", name(second)).orFail();
 
@@ -181,7 +181,7 @@ class LocalVolumesSoakTest {
   }
 
   private String rows(Swarmd node, String service, String directory) {
-    Engine engine = engines.of(node);
+    Engine engine = machines.engineOf(node);
     return engine.container(service).map(id -> engine.in(id, "echo $(cat /" + directory + "/rows)").text().strip()).orElse("");
   }
 }

@@ -7,7 +7,8 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
 import io.swarmd.interop.stack.Shop;
 import io.swarmd.testtools.engine.Output;
 import java.time.Duration;
@@ -35,11 +36,9 @@ class ManyContainersStartTest {
   private static final String CONNECT_AT_ONCE = "exec 3<> /dev/tcp/catalog/8080";
 
   private final MachineSwarm machines;
-  private final Engines engines;
 
-  ManyContainersStartTest(Shop shop, Engines engines) {
+  ManyContainersStartTest(Shop shop) {
     this.machines = shop.machines();
-    this.engines = engines;
   }
 
   /** Also after a failure, as they would keep later tests from removing the shop's network. */
@@ -80,8 +79,8 @@ class ManyContainersStartTest {
     Set<String> addresses = new HashSet<>();
     Set<String> hardware = new HashSet<>();
     for (Swarmd node : machines.nodes()) {
-      for (String container : engines.of(node).containers("crowd")) {
-        String[] own = engines.of(node).docker("inspect", "-f",
+      for (String container : machines.engineOf(node).containers("crowd")) {
+        String[] own = machines.engineOf(node).docker("inspect", "-f",
             "{{range .NetworkSettings.Networks}}{{.IPAddress}} {{.MacAddress}}{{end}}", container).orFail().split(" ");
         addresses.add(own[0]);
         hardware.add(own[1]);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.fixture.PythonImage;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.Machine;

@@ -6,7 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.swarmd.api.v1.ListStatusesRequest;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.StatusesGrpc;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.model.status.NextStep;
 import io.swarmd.model.status.StatusRules;
 import io.swarmd.testtools.Needs;
@@ -41,7 +42,7 @@ import org.junit.jupiter.api.Timeout;
 @Needs({Tools.ROOT, "dockerd", "docker", "containerd", "runc", "ip", "nsenter", "unshare", "bash", "mkfs.ext4", "dmesg"})
 @Timeout(900)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class NoisyNeighborsSoakTest implements MachineSwarm.Executors {
+class NoisyNeighborsSoakTest {
 
   private static final String WORKER = "m2";
   private static final String CGROUP = "swarmd-noisy-" + ProcessHandle.current().pid();
@@ -64,13 +65,7 @@ class NoisyNeighborsSoakTest implements MachineSwarm.Executors {
   private MachineSwarm machines;
   private Path brokenRuntime;
 
-  @Override
-  public BuiltProgram program() {
-    return new BuiltProgram("swarmd").with("-Dswarmd.disk.never-nearly-full=false");
-  }
-
-  @Override
-  public List<String> prepare(Machine machine, Path directory) {
+  private List<String> prepare(Machine machine, Path directory) {
     Path own = directory.resolve("engine");
     machine.run("mount", "-t", "tmpfs", "tmpfs", "/run/docker").orFail();
     boolean isWorker = machine.name().equals(WORKER);
@@ -100,8 +95,9 @@ class NoisyNeighborsSoakTest implements MachineSwarm.Executors {
 
   @BeforeAll
   void start() throws IOException {
-    machines = MachineSwarm.start(1, 2, this);
-    machines.heartbeat("20s");
+    machines = MachineSwarm.builder().managers(1).workers(1).heartbeat("20s")
+        .program(new BuiltProgram("swarmd").with("-Dswarmd.disk.never-nearly-full=false"))
+        .executor(TaskExecutor.DETECTED).setUp(this::prepare).start();
   }
 
   @AfterEach

@@ -8,7 +8,8 @@ import io.swarmd.api.TaskState;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmctl;
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.reason.TaskReason;
 import io.swarmd.testtools.Needs;
@@ -88,13 +89,12 @@ class OneMachineFilesSoakTest {
   private static final Side SWARM = new Side("swarm", "10.92.0.0/24", "10.92.0.2");
   private static final List<Side> SIDES = List.of(COMPOSE, SWARM);
 
-  private final Engines engines = new Engines(_ -> Engine.program());
   private MachineSwarm machines;
 
   @BeforeEach
   void start() throws IOException {
-    machines = MachineSwarm.start(1, 2, engines);
-    machines.nodes().forEach(node -> EngineImage.importInto(engines.of(node)));
+    machines = MachineSwarm.builder().managers(1).workers(1).executor(TaskExecutor.containers()).start();
+    machines.nodes().forEach(node -> EngineImage.importInto(machines.engineOf(node)));
     Files.writeString(machines.directory().resolve("compose.yaml"), FILE);
   }
 
@@ -126,16 +126,17 @@ class OneMachineFilesSoakTest {
     expectNoRunWithoutOwner();
     expectRestartWithoutManagers();
 
-    engines.of(worker()).stop();
-    engines.of(worker()).start();
+    machines.engineOf(worker()).stop();
+    machines.engineOf(worker()).start();
     expectWorking(SWARM, 2);
 
     MachineSwarm.cutPower(worker());
     machines.restorePower(worker());
     compose(2, "up", "-d", "server", "app");
     SIDES.forEach(side -> expectWorking(side, 2));
-    assertThat(engines.of(worker()).docker("ps", "-aq", "--filter", "name=swarm_app").orFail().lines()).isNotEmpty()
-        .map(id -> engines.of(worker()).docker("inspect", "-f", "{{.HostConfig.NetworkMode}}", id)).filteredOn(Output::succeeded)
+    assertThat(machines.engineOf(worker()).docker("ps", "-aq", "--filter", "name=swarm_app").orFail().lines()).isNotEmpty()
+        .map(id -> machines.engineOf(worker()).docker("inspect", "-f", "{{.HostConfig.NetworkMode}}", id))
+        .filteredOn(Output::succeeded)
         .allMatch(mode -> mode.text().startsWith("container:"));
   }
 
@@ -196,8 +197,8 @@ class OneMachineFilesSoakTest {
   }
 
   private void finishSlowStart(Side side) {
-    eventually("the start period is over", () -> assertThat(machines.nodes()).anySatisfy(node -> assertThat(engines.of(node)
-        .docker("ps", "-q", "--filter", "health=unhealthy", "--filter", "name=" + side.name()).orFail()).isNotEmpty()));
+    eventually("the start period is over", () -> assertThat(machines.nodes()).anySatisfy(node -> assertThat(
+        machines.engineOf(node).docker("ps", "-q", "--filter", "health=unhealthy", "--filter", "name=" + side.name()).orFail()).isNotEmpty()));
     if (side.equals(SWARM)) {
       eventually("the managers know", () -> assertThat(machines.swarm().tasks("swarm_slow"))
           .anyMatch(task -> TaskReason.of(task).is(ReasonCode.NOT_HEALTHY_YET)));
@@ -226,7 +227,7 @@ class OneMachineFilesSoakTest {
     manager().docker("service", "scale", "-d", "swarm_vpn=0").orFail();
     eventually("app waits", () -> assertThat(machines.swarm().tasks("swarm_app"))
         .anyMatch(task -> task.getStatus().getErr().startsWith("waits for swarm_vpn")));
-    assertThat(engines.of(worker()).containers("swarm_app")).isEmpty();
+    assertThat(machines.engineOf(worker()).containers("swarm_app")).isEmpty();
     assertThat(worker().machine().run("nsenter", "--net=" + kept, "ip", "-o", "link", "show", "up").orFail()).hasLineCount(1);
     assertThat(machines.swarm().tasks("swarm_app")).noneMatch(task -> task.getStatus().getState() == TaskState.FAILED);
 
@@ -238,7 +239,7 @@ class OneMachineFilesSoakTest {
   private void expectRestartWithoutManagers() {
     machines.swarm().awaitRunning("swarm_app", 1);
     manager().pause();
-    Engine engine = engines.of(worker());
+    Engine engine = machines.engineOf(worker());
     engine.docker("kill", engine.container("swarm_vpn").orElseThrow()).orFail();
     eventually("app follows", () -> in(SWARM, "vpn", "ask 127.0.0.1 80"));
     manager().resume();
@@ -255,7 +256,7 @@ class OneMachineFilesSoakTest {
   }
 
   private String in(Side side, String service, String line) {
-    return machines.nodes().reversed().stream().map(engines::of).flatMap(engine -> engine
+    return machines.nodes().reversed().stream().map(machines::engineOf).flatMap(engine -> engine
             .docker("ps", "-q", "--filter", "name=" + side.name() + "[-_]" + service).orFail().lines()
             .map(id -> engine.in(id, line).orFail()))
         .findFirst().orElseThrow(() -> new AssertionError(service + " does not run"));
@@ -272,7 +273,7 @@ class OneMachineFilesSoakTest {
 
   private void run(Side side, Swarmd node, int version, List<String> program, String... words) {
     List<String> line = new ArrayList<>(List.of("env", "-C", machines.directory().toString(), "VERSION=" + version,
-        "NAME=" + side.name(), "SUBNET=" + side.subnet(), "DOCKER_HOST=" + engines.of(node).address(),
+        "NAME=" + side.name(), "SUBNET=" + side.subnet(), "DOCKER_HOST=" + machines.engineOf(node).address(),
         "ADDRESS=" + side.address(), "DOCKER_CONFIG=" + machines.directory()));
     line.addAll(program);
     line.addAll(List.of(words));

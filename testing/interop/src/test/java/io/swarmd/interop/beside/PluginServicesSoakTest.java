@@ -7,6 +7,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.fixture.PythonImage;
 import io.swarmd.testtools.Checkout;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.engine.Engine;

@@ -5,9 +5,10 @@ import static io.swarmd.testtools.Waits.await;
 import io.swarmd.interop.Commands;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
+import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.testtools.engine.Engine;
-import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,10 +17,11 @@ import java.util.List;
 /** A manager, a worker and a stock Engine as a second worker, with Debian's docker-registry for their plugins. */
 final class PluginSwarm implements AutoCloseable {
 
-  private final Engines engines = new Engines(_ -> Engine.program(SharedEngines.ALLOW_TEST_REGISTRY));
-  private final MachineSwarm machines = MachineSwarm.start(1, 2, engines);
+  private final MachineSwarm machines = MachineSwarm.builder().managers(1).workers(1)
+      .executor(TaskExecutor.containers(SharedEngines.ALLOW_TEST_REGISTRY))
+      .stockWorkers("stock").stockFlags(SharedEngines.ALLOW_TEST_REGISTRY, "--experimental").start();
   private final String registry = machines.ipv4(machines.client()) + ":5000";
-  private final Engine stock;
+  private final Engine stock = machines.engine("stock");
 
   PluginSwarm() throws IOException {
     Path config = Files.writeString(directory().resolve("registry.yml"), """
@@ -28,12 +30,7 @@ final class PluginSwarm implements AutoCloseable {
         http: {addr: "%s"}
         """.formatted(directory().resolve("registry"), registry));
     machines.client().daemon(directory().resolve("registry.log"), List.of("docker-registry", "serve", config.toString()));
-    Machine machine = machines.lan().machine("stock");
-    stock = new Engine(machine, directory().resolve("stock"),
-        Engine.program(SharedEngines.ALLOW_TEST_REGISTRY, "--experimental"));
     PythonImage.importInto(stock);
-    Commands.joinedOrJoining(stock.join(swarm().tokens().getWorker(), machines.ipv4(machine), manager().address()));
-    swarm().awaitReady("stock");
   }
 
   Path directory() {
@@ -57,7 +54,7 @@ final class PluginSwarm implements AutoCloseable {
   }
 
   Engine engineOf(Swarmd node) {
-    return engines.of(node);
+    return machines.engineOf(node);
   }
 
   Engine stock() {

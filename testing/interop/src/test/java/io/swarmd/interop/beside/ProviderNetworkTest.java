@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.swarmd.api.v1.NetworkFault;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
+import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.model.status.NextStep;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.Lan;
@@ -44,7 +46,6 @@ class ProviderNetworkTest {
       print(server.recv(99).decode(), end="")
       """;
 
-  private final Engines engines = new Engines(_ -> Engine.program());
   private MachineSwarm machines;
   private Machine host;
   private Engine engine;
@@ -52,9 +53,9 @@ class ProviderNetworkTest {
   @BeforeEach
   void start() throws IOException {
     Machine.needPrograms();
-    machines = MachineSwarm.start(1, 2, engines, Lan::atProvider);
+    machines = MachineSwarm.builder().managers(1).workers(1).executor(TaskExecutor.containers()).network(Lan::atProvider).start();
     host = machines.running().machine();
-    engine = engines.of(machines.running());
+    engine = machines.engineOf(machines.running());
     machines.client().daemon(machines.directory().resolve("world.log"), List.of(PYTHON, "-c", SERVE));
     machines.client().run("ip", "route", "add", "172.16.0.0/12", "via", machines.ipv4(host)).orFail();
     machines.running().docker("network", "create", "-d", "overlay", "--subnet", "10.0.1.0/24", "front").orFail();

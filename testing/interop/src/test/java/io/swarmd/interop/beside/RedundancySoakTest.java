@@ -5,7 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
+import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.Tools;
 import java.io.IOException;
@@ -29,15 +31,15 @@ class RedundancySoakTest {
   /** The manager has no Engine, so the image is on m2 alone until m3 joins. */
   @Test
   void builtImageOutlivesItsNode() throws IOException {
-    Engines engines = new Engines(_ -> List.of("dockerd"));
-    try (MachineSwarm machines = MachineSwarm.start(1, 2, (machine, directory) ->
-            machine.name().equals("m1") ? List.of("--executor", "process") : engines.prepare(machine, directory));
+    try (MachineSwarm machines = MachineSwarm.builder().managers(1).workers(1)
+            .executor(TaskExecutor.containersOfInstalledEngine()).executorOn("m1", TaskExecutor.PROCESSES).start();
         Swarmd added = machines.another("m3")) {
       Swarmd manager = machines.nodes().getFirst();
       Swarmd builder = machines.nodes().getLast();
       for (String name : List.of("web", "idle")) {
-        engines.of(builder).docker("run", "--name", name, PythonImage.NAME, "bash", "-c", "echo " + name + " > /built").orFail();
-        engines.of(builder).docker("commit", name, name + ":1").orFail();
+        machines.engineOf(builder).docker("run", "--name", name, PythonImage.NAME, "bash", "-c", "echo " + name + " > /built")
+            .orFail();
+        machines.engineOf(builder).docker("commit", name, name + ":1").orFail();
         boolean isIdle = name.equals("idle");
         manager.docker("service", "create", "-d", "--name", name, "--no-resolve-image=" + isIdle, "--replicas",
             isIdle ? "0" : "1", "--constraint", "node.role==worker", name + ":1", "bash", "-c", "sleep 1000").orFail();
@@ -54,7 +56,7 @@ class RedundancySoakTest {
       MachineSwarm.cutPower(builder);
       manager.docker("service", "scale", "-d", "idle=1").orFail();
 
-      var engine = engines.of(added);
+      var engine = machines.engineOf(added);
       for (String name : List.of("web", "idle")) {
         await(name).atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(engine.containers(name))
             .map(container -> engine.in(container, "cat /built").text().strip()).containsExactly(name));
@@ -64,7 +66,7 @@ class RedundancySoakTest {
 
   @Test
   void managerServesHttpsAndNamesTheOthersWithoutAQuorum() throws IOException {
-    try (MachineSwarm machines = MachineSwarm.start(2, 2, (_, _) -> List.of("--executor", "process"))) {
+    try (MachineSwarm machines = MachineSwarm.builder().managers(2).start()) {
       Swarmd first = machines.nodes().getFirst();
       first.docker("network", "create", "-d", "overlay", "front").orFail();
       for (String node : List.of("m1", "m2")) {

@@ -6,7 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.swarmd.interop.Commands;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
@@ -35,16 +36,14 @@ class RegistryImagesTest {
   private static final int MACHINES = SharedEngines.MACHINES;
 
   private static MachineSwarm machines;
-  private static Engines engines;
   private static Swarmd manager;
   private static Engine stock;
   private static TestRegistry registry;
   private static int logins;
 
   @BeforeAll
-  static void start(SharedEngines.Cluster cluster) throws IOException {
-    engines = cluster.engines();
-    machines = cluster.machines();
+  static void start(MachineSwarm shared) throws IOException {
+    machines = shared;
     manager = machines.leader();
     registry = TestRegistry.start(
         machines.client(), machines.ipv4(machines.client()), machines.directory().resolve("registry"));
@@ -76,7 +75,7 @@ class RegistryImagesTest {
   /** Pushes a new image, which no Engine keeps. */
   private static String push(String name, String content) {
     String image = registry.name() + "/" + name;
-    Engine engine = engines.of(manager);
+    Engine engine = machines.engineOf(manager);
     engine.docker("run", "--name", "building", PythonImage.NAME, "bash", "-c", "echo " + content + " > /built").orFail();
     engine.docker("commit", "--change", "CMD [\"bash\", \"-c\", \"sleep 1000\"]", "building", image).orFail();
     await("the registry answers").atMost(Swarm.PATIENCE).until(() -> engine.docker("push", image).succeeded());
@@ -116,7 +115,7 @@ class RegistryImagesTest {
     machines.swarm().awaitRunning("moving", 1);
     manager.docker("service", "update", "-d", "--constraint-rm", "node.hostname==m2", "--constraint-add", "node.hostname==m1",
         "moving").orFail();
-    Engine engine = engines.of(manager);
+    Engine engine = machines.engineOf(manager);
     await("the manager has the image").atMost(Swarm.PATIENCE).until(() -> engine.container("moving").isPresent());
     assertThat(registry.callers("moving")).hasSize(1);
     push("moving:1", "new");
@@ -128,7 +127,7 @@ class RegistryImagesTest {
   @Test
   void anOutageOfTheRegistryDowngradesNoService() throws IOException {
     String image = push("steady:latest", "old");
-    Engine worker = engines.of(machines.nodes().get(1));
+    Engine worker = machines.engineOf(machines.nodes().get(1));
     worker.docker("pull", image).orFail();
     push("steady:latest", "new");
     String file = Files.writeString(machines.directory().resolve("steady.yml"), """
@@ -147,7 +146,7 @@ class RegistryImagesTest {
       assertThat(manager.docker("stack", "deploy", "-c", file, "steady").orFail()).contains("steady_web keeps the image");
       assertThat(manager.docker(inspect).orFail()).isEqualTo(before);
 
-      engines.of(manager).docker("tag", PythonImage.NAME, image).orFail();
+      machines.engineOf(manager).docker("tag", PythonImage.NAME, image).orFail();
       assertThat(manager.docker("stack", "deploy", "-c", file, "steady").orFail()).as("with a leftover build")
           .contains("steady_web keeps the image");
       assertThat(machines.swarm().swarmctl().shows("service", "update", "--image", image, "steady_web"))
@@ -171,7 +170,7 @@ class RegistryImagesTest {
   @Test
   void theRegistryWinsOverAnUnpushedBuildAndAMissingTagStopsNoTask() {
     String image = registry.name() + "/ci:latest";
-    Engine worker = engines.of(machines.nodes().get(1));
+    Engine worker = machines.engineOf(machines.nodes().get(1));
     worker.docker("tag", PythonImage.NAME, image).orFail();
     String unpushed = worker.docker("inspect", "-f", "{{.Id}}", image).orFail();
     create("ci", image, "--no-resolve-image", "--constraint", "node.hostname==m2", "--update-monitor", "1h",

@@ -7,9 +7,10 @@ import io.swarmd.api.Task;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
+import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.testtools.engine.Daemon;
-import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.Machine;
 import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
@@ -41,9 +42,8 @@ final class RoutedSwarm implements AutoCloseable {
     try (InputStream source = RoutedSwarm.class.getResourceAsStream("site.py")) {
       site = new String(source.readAllBytes(), StandardCharsets.UTF_8);
     }
-    Engines engines = new Engines(_ -> Engine.program());
-    machines = MachineSwarm.start(1, count, (machine, directory) -> machine.name().equals("m2")
-        ? engines.prepare(machine, directory) : List.of("--executor", "process", "--live-restore"));
+    machines = MachineSwarm.builder().managers(1).workers(count - 1).flags("--live-restore")
+        .executorOn("m2", TaskExecutor.containers()).flagsOn("m2", List.of()).start();
     client = machines.client();
   }
 

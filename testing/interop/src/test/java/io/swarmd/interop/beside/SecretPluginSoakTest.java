@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.swarmd.api.Task;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
+import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
@@ -43,12 +45,10 @@ class SecretPluginSoakTest {
       socketserver.ThreadingUnixStreamServer('/run/docker/plugins/vault.sock', Driver).serve_forever()
       """;
 
-  private final Engines engines = new Engines(_ -> Engine.program());
-
   @Test
   void eachTaskGetsItsOwnValueWhileThePluginIsEnabled() throws IOException {
     Machine.needPrograms();
-    try (MachineSwarm machines = MachineSwarm.start(1, 2, engines)) {
+    try (MachineSwarm machines = MachineSwarm.builder().managers(1).workers(1).executor(TaskExecutor.containers()).start()) {
       Swarmd manager = machines.leader();
       Swarm swarm = machines.swarm();
       install(manager, machines.directory().resolve("plugin"));

@@ -1,7 +1,9 @@
 package io.swarmd.interop.beside;
 
 import io.swarmd.interop.SharedSwarmExtension;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.SwarmBuilder;
+import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.testtools.engine.Engine;
 import java.io.IOException;
 import java.util.List;
@@ -17,24 +19,19 @@ final class SharedEngines extends SharedSwarmExtension {
   static final int MACHINES = 3;
   static final String ALLOW_TEST_REGISTRY = "--insecure-registry=192.168.100.0/24";
 
-  record Cluster(MachineSwarm machines, Engines engines) {}
-
   SharedEngines() {
-    super(Cluster.class);
+    super(MachineSwarm.class);
   }
 
   @Override
   protected Started start(Class<?> parameterType) throws IOException {
-    Engines engines = new Engines(SharedEngines::program);
-    MachineSwarm machines = MachineSwarm.start(1, MACHINES, engines);
-    return new Started(machines, List.of(new Cluster(machines, engines)));
-  }
-
-  private static List<String> program(String machine) {
-    if (machine.equals("m1") || System.getenv("OTHER_ENGINE") == null) {
-      return List.of("dockerd", ALLOW_TEST_REGISTRY);
+    SwarmBuilder builder = MachineSwarm.builder().managers(1).workers(MACHINES - 1)
+        .executor(TaskExecutor.containersOfInstalledEngine(ALLOW_TEST_REGISTRY));
+    if (System.getenv("OTHER_ENGINE") != null) {
+      builder.executorOn("m2", TaskExecutor.containers(ALLOW_TEST_REGISTRY, "--storage-driver=overlay2"))
+          .executorOn("m3", TaskExecutor.containers(ALLOW_TEST_REGISTRY, "--feature=containerd-snapshotter=true"));
     }
-    String store = machine.equals("m2") ? "--storage-driver=overlay2" : "--feature=containerd-snapshotter=true";
-    return Engine.program(ALLOW_TEST_REGISTRY, store);
+    MachineSwarm machines = builder.start();
+    return new Started(machines, List.of(machines));
   }
 }

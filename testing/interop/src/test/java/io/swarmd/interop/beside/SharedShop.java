@@ -1,7 +1,9 @@
 package io.swarmd.interop.beside;
 
 import io.swarmd.interop.SharedSwarmExtension;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
+import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.interop.stack.Shop;
 import io.swarmd.testtools.engine.Engine;
 import java.io.IOException;
@@ -22,16 +24,15 @@ final class SharedShop extends SharedSwarmExtension {
   private static final int MACHINES = 3;
 
   SharedShop() {
-    super(Shop.class, Engines.class);
+    super(Shop.class);
   }
 
   @Override
   protected Started start(Class<?> parameterType) throws IOException {
-    Engines engines = new Engines(machine ->
-        machine.equals(STOPS_CONTAINERS) ? Engine.program() : Engine.program("--live-restore"));
-    Shop shop = new Shop(MachineSwarm.start(MACHINES, MACHINES, engines), PythonImage.NAME);
+    Shop shop = new Shop(MachineSwarm.builder().managers(MACHINES).executor(TaskExecutor.containers("--live-restore"))
+        .executorOn(STOPS_CONTAINERS, TaskExecutor.containers()).start(), PythonImage.NAME);
     shop.deploy("1");
     shop.awaitOpen();
-    return new Started(shop.machines(), List.of(shop, engines));
+    return new Started(shop.machines(), List.of(shop));
   }
 }

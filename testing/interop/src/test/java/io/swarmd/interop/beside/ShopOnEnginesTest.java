@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.interop.stack.Load;
 import io.swarmd.interop.stack.Load.Request;
-import io.swarmd.interop.stack.MachineSwarm;
 import io.swarmd.interop.stack.Shop;
 import java.time.Instant;
 import java.util.HashSet;
@@ -31,12 +31,10 @@ class ShopOnEnginesTest {
   private static final int PER_SECOND = 10;
 
   private final Shop shop;
-  private final Engines engines;
   private final MachineSwarm machines;
 
-  ShopOnEnginesTest(Shop shop, Engines engines) {
+  ShopOnEnginesTest(Shop shop) {
     this.shop = shop;
-    this.engines = engines;
     this.machines = shop.machines();
   }
 
@@ -134,8 +132,8 @@ class ShopOnEnginesTest {
     shop.remove();
     for (Swarmd node : machines.nodes()) {
       await("nothing on " + node.machine().name()).atMost(Swarm.PATIENCE).untilAsserted(() -> {
-        assertThat(engines.of(node).docker("ps", "-aq").orFail()).isEmpty();
-        assertThat(engines.of(node).docker("network", "ls", "-q", "--filter", "driver=swarmd").orFail()).isEmpty();
+        assertThat(machines.engineOf(node).docker("ps", "-aq").orFail()).isEmpty();
+        assertThat(machines.engineOf(node).docker("network", "ls", "-q", "--filter", "driver=swarmd").orFail()).isEmpty();
         assertThat(node.machine().run("ls", "/run/netns").orFail().lines()).filteredOn(name -> !name.contains("-w-"))
             .as("that of published ports, apart from its WireGuard tunnel").hasSize(1);
         assertThat(node.machine().run("ip", "-o", "link").orFail().lines())

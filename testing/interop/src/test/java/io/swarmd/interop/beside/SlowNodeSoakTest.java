@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.fixture.PythonImage;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.Tools;
 import io.swarmd.testtools.engine.Output;

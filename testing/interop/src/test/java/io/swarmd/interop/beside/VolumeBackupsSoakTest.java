@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
+import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.model.release.Release;
 import io.swarmd.testtools.Checkout;
 import io.swarmd.testtools.Tools;
@@ -78,7 +80,6 @@ class VolumeBackupsSoakTest {
   @TempDir
   private Path kept;
   private MachineSwarm machines;
-  private Engines engines;
   private Daemon weed;
   private String keys = "AWS_ACCESS_KEY_ID=the-key\nAWS_SECRET_ACCESS_KEY=the-secret\n";
 
@@ -155,7 +156,7 @@ class VolumeBackupsSoakTest {
     Swarmd other = machines.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
     CompletableFuture<Output> backup = CompletableFuture.supplyAsync(() -> swarmctl(other, "volume", "backup", "shop_db"));
     await().atMost(LONG).pollInterval(Duration.ofMillis(100))
-        .until(() -> machines.nodes().stream().noneMatch(node -> engines.of(node).container("shop_db").isPresent()));
+        .until(() -> machines.nodes().stream().noneMatch(node -> machines.engineOf(node).container("shop_db").isPresent()));
     leader.kill();
     assertThat(backup).isNotDone();
     leader.start();
@@ -208,8 +209,7 @@ class VolumeBackupsSoakTest {
   void mistakesLoseNoBackup() throws IOException {
     Machine.needPrograms();
     Tools.need("restic");
-    engines = new Engines(_ -> List.of("dockerd"));
-    machines = MachineSwarm.start(1, 1, engines);
+    machines = MachineSwarm.builder().managers(1).executor(TaskExecutor.containersOfInstalledEngine()).start();
     swarmctl("backup", "target", "add", "attic", "node:m1:" + kept.resolve("attic")).orFail();
     deployFiles("10m");
     onFiles("head -c 1M /dev/urandom > rows; truncate -s 50M sparse");
@@ -227,18 +227,8 @@ class VolumeBackupsSoakTest {
     Machine.needPrograms();
     Tools.need("restic");
     BuiltProgram released = ReleasedBuild.program(Release.FOURTH.commit(), "swarmd");
-    engines = new Engines(_ -> List.of("dockerd"));
-    machines = MachineSwarm.start(1, 2, new MachineSwarm.Executors() {
-      @Override
-      public List<String> prepare(Machine machine, Path directory) {
-        return engines.prepare(machine, directory);
-      }
-
-      @Override
-      public BuiltProgram program() {
-        return released;
-      }
-    });
+    machines = MachineSwarm.builder().managers(1).workers(1).program(released)
+        .executor(TaskExecutor.containersOfInstalledEngine()).start();
     swarmctl("node", "pause", "m1").orFail();
     swarmctl("backup", "target", "add", "attic", "node:m1:" + kept.resolve("attic")).orFail();
     swarmctl("cluster", "backups", "--now").orFail();
@@ -275,7 +265,7 @@ class VolumeBackupsSoakTest {
 
   private String onFiles(String line) {
     Swarmd node = machines.nodes().getLast();
-    String files = engines.of(node).docker("volume", "inspect", "--format", "{{.Mountpoint}}", "shop_files").orFail();
+    String files = machines.engineOf(node).docker("volume", "inspect", "--format", "{{.Mountpoint}}", "shop_files").orFail();
     return node.machine().run("sh", "-ec", "cd " + files + "; " + line).orFail();
   }
 
@@ -336,7 +326,7 @@ class VolumeBackupsSoakTest {
     assertThat(client("ls attic/snapshots").orFail()).as("no pre-upload is left").hasLineCount(1);
 
     assertThat(report(swarmctl("volume", "restore", "-f", "shop_files").orFail())).contains("--undo");
-    await().atMost(LONG).until(() -> !engines.of(node).docker("volume", "ls").orFail().contains(".before-"));
+    await().atMost(LONG).until(() -> !machines.engineOf(node).docker("volume", "ls").orFail().contains(".before-"));
     onFiles("cmp rows ../../copy/_data/rows");
   }
 
@@ -368,8 +358,7 @@ class VolumeBackupsSoakTest {
     Machine.needPrograms();
     Tools.need("restic");
     assumeThat(Path.of(BIN, "pg_amcheck")).exists();
-    engines = new Engines(_ -> List.of("dockerd"));
-    machines = MachineSwarm.start(3, 4, engines);
+    machines = MachineSwarm.builder().managers(3).workers(1).executor(TaskExecutor.containersOfInstalledEngine()).start();
     // Otherwise the home may be the leader and transfer leadership to the node with the directory, which is then killed.
     String first = machines.leader().machine().name();
     swarmctl("node", "pause", first).orFail();
@@ -475,8 +464,7 @@ class VolumeBackupsSoakTest {
   }
 
   private void startSwarm(int managers) throws IOException {
-    engines = new Engines(_ -> List.of("dockerd"));
-    machines = MachineSwarm.start(managers, managers, engines);
+    machines = MachineSwarm.builder().managers(managers).executor(TaskExecutor.containersOfInstalledEngine()).start();
     Files.writeString(kept.resolve("s3.json"), """
         {"identities": [{"name": "shop", "credentials": [{"accessKey": "the-key", "secretKey": "the-secret"}],
           "actions": ["Admin", "Read", "Write", "List"]},
@@ -532,16 +520,16 @@ class VolumeBackupsSoakTest {
 
   private Swarmd nodeOf(String service) {
     return await(service + " runs").atMost(LONG).until(() -> machines.nodes().stream()
-        .filter(node -> node.isAlive() && engines.of(node).container(service).isPresent()).findFirst(), Optional::isPresent)
-        .orElseThrow();
+        .filter(node -> node.isAlive() && machines.engineOf(node).container(service).isPresent()).findFirst(),
+        Optional::isPresent).orElseThrow();
   }
 
   private String container(String service) {
-    return engines.of(nodeOf(service)).container(service).orElseThrow();
+    return machines.engineOf(nodeOf(service)).container(service).orElseThrow();
   }
 
   private Output in(String service, String line) {
-    Engine engine = engines.of(nodeOf(service));
+    Engine engine = machines.engineOf(nodeOf(service));
     return engine.docker("exec", engine.container(service).orElseThrow(), "bash", "-c", line);
   }
 

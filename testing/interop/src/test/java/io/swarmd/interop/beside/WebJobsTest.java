@@ -6,11 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
+import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.interop.page.WebUser;
-import io.swarmd.interop.stack.MachineSwarm;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.Tools;
-import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.Machine;
 import io.swarmd.web.Browser;
 import java.io.IOException;
@@ -75,12 +76,9 @@ class WebJobsTest {
   @BeforeAll
   static void deploy(@TempDir Path directory) throws IOException {
     Files.writeString(directory.resolve("password"), PASSWORD);
-    Engines engines = new Engines(_ -> Engine.program());
-    machines = MachineSwarm.start(1, 2, (machine, state) -> switch (machine.name()) {
-      case "m1" -> Stream.concat(engines.prepare(machine, state).stream(), webFlags(machine, directory)).toList();
-      case "m2" -> engines.prepare(machine, state);
-      default -> List.of("--executor", "process");
-    });
+    machines = MachineSwarm.builder().managers(1).workers(1).executor(TaskExecutor.containers())
+        .executorOn("m3", TaskExecutor.PROCESSES)
+        .setUp((machine, _) -> machine.name().equals("m1") ? webFlags(machine, directory) : List.of()).start();
     ctl("node pause m1");
     ctl("stack deploy -d -c " + Files.writeString(directory.resolve("compose.yaml"), STACK) + " shop");
     ctl("backup target add attic node:m1:" + machines.directory().resolve("backups"));
@@ -94,10 +92,10 @@ class WebJobsTest {
     user.opens("").fills("Password", PASSWORD).pressesEnter().sees("Overview");
   }
 
-  private static Stream<String> webFlags(Machine machine, Path directory) {
+  private static List<String> webFlags(Machine machine, Path directory) {
     machine.run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=m1",
         "-keyout", directory + "/key", "-out", directory + "/cert").orFail();
-    return Stream.of("--listen-web", "0.0.0.0:" + PORT, "--tlscert", directory + "/cert", "--tlskey", directory + "/key",
+    return List.of("--listen-web", "0.0.0.0:" + PORT, "--tlscert", directory + "/cert", "--tlskey", directory + "/key",
         "--web-changes", "--web-manage", "--web-password-file", directory + "/password");
   }
 

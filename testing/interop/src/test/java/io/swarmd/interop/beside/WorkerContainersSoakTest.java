@@ -5,7 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
+import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.Lan;
 import java.io.IOException;
@@ -22,8 +24,8 @@ class WorkerContainersSoakTest {
 
   @Test
   void theyJoinARecreatedNetworkAndLoseTheirNamesWhenTheWorkerLeaves() throws IOException {
-    Engines engines = new Engines(_ -> Engine.program());
-    try (MachineSwarm machines = MachineSwarm.start(1, 2, engines, Lan::atProvider)) {
+    try (MachineSwarm machines = MachineSwarm.builder().managers(1).workers(1).executor(TaskExecutor.containers())
+        .network(Lan::atProvider).start()) {
       Swarmd manager = machines.nodes().getFirst();
       Swarmd worker = machines.nodes().getLast();
       docker(manager, "network create -d overlay --attachable front");
@@ -33,9 +35,9 @@ class WorkerContainersSoakTest {
 
       docker(worker, "run -d --name db" + SLEEP);
       docker(manager, "run -d --name app" + SLEEP);
-      awaitAddressOfDb(engines.of(manager), "10.7.0.");
+      awaitAddressOfDb(machines.engineOf(manager), "10.7.0.");
       docker(worker, "swarm leave");
-      awaitAddressOfDb(engines.of(manager), "unknown");
+      awaitAddressOfDb(machines.engineOf(manager), "unknown");
     }
   }
 

@@ -5,7 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.PythonImage;
 import io.swarmd.interop.stack.Shop;
 import io.swarmd.testtools.engine.Daemon;
 import java.io.IOException;

@@ -5,7 +5,8 @@ import static org.awaitility.Awaitility.await;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.interop.ToyDevices;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.EngineImage;
 import io.swarmd.testtools.engine.Machine;
@@ -41,9 +42,9 @@ final class PodmanSwarm implements AutoCloseable {
   private final MachineSwarm machines;
 
   private PodmanSwarm() throws IOException {
-    machines = MachineSwarm.start(1, 4, this::prepare);
     // A node that starts again keeps its tasks only if it is back within three periods.
-    machines.heartbeat("20s");
+    machines = MachineSwarm.builder().managers(1).workers(3).heartbeat("20s").executor(TaskExecutor.DETECTED)
+        .setUp(this::prepare).start();
   }
 
   static PodmanSwarm start() throws IOException {

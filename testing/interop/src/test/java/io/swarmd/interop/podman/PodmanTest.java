@@ -13,7 +13,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmctl;
 import io.swarmd.interop.ToyDevices;
-import io.swarmd.interop.stack.MachineSwarm;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.interop.stack.Restarts;
 import io.swarmd.testtools.Checkout;
 import io.swarmd.testtools.Needs;

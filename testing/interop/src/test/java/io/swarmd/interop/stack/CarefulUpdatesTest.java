@@ -7,6 +7,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmctl;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.engine.Daemon;
 import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
@@ -35,7 +36,7 @@ class CarefulUpdatesTest {
 
   private void start(int nodes, int replicas, String... flags) throws IOException {
     Machine.needPrograms();
-    machines = MachineSwarm.start(1, nodes);
+    machines = MachineSwarm.builder().managers(1).workers(nodes - 1).start();
     swarmctl = machines.swarm().swarmctl();
     machines.running().docker("network", "create", "--driver", "overlay", "back").orFail();
     swarmctl.shows(Stream.of(

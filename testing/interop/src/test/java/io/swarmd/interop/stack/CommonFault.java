@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.swarmd.api.Task;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.fixture.MachineSwarm;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

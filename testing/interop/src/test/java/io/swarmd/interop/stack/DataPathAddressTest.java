@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.engine.Machine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,7 @@ class DataPathAddressTest {
   @Test
   void aNodeKeepsTheOneItJoinedWith() throws Exception {
     Machine.needPrograms();
-    try (MachineSwarm machines = MachineSwarm.start(1, 1); Swarmd late = machines.another("late")) {
+    try (MachineSwarm machines = MachineSwarm.builder().managers(1).start(); Swarmd late = machines.another("late")) {
       Swarmd manager = machines.running();
       assertThat(shown(manager, "m1")).isEqualTo(machines.ipv4(manager.machine()));
       String token = manager.docker("swarm", "join-token", "-q", "worker").orFail();

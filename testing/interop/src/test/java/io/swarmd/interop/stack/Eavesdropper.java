@@ -3,6 +3,7 @@ package io.swarmd.interop.stack;
 import static io.swarmd.testtools.Waits.await;
 
 import io.swarmd.interop.Swarm;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.engine.Daemon;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -7,6 +7,7 @@ import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Task;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.engine.Machine;
 import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
@@ -32,7 +33,7 @@ class FailuresTest {
   @BeforeAll
   void start() throws IOException {
     Machine.needPrograms();
-    machines = MachineSwarm.start(1, 3);
+    machines = MachineSwarm.builder().managers(1).workers(2).start();
   }
 
   @AfterAll

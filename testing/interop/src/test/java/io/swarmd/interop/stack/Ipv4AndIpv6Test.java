@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.swarmd.api.Task;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.EngineImage;
 import io.swarmd.testtools.engine.Machine;
@@ -78,7 +79,7 @@ class Ipv4AndIpv6Test {
   @BeforeAll
   static void start() throws IOException {
     Machine.needPrograms();
-    machines = MachineSwarm.start(1, 1);
+    machines = MachineSwarm.builder().managers(1).start();
     Machine machine = machines.client();
     machine.daemon(machines.directory().resolve("world"), List.of("/usr/bin/python3", "-c", EXTERNAL_DNS));
     engine = new Engine(machine, machines.directory().resolve("engine"));

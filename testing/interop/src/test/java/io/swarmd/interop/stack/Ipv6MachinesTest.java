@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.engine.Machine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,7 @@ class Ipv6MachinesTest {
   @Test
   void theirTasksReachEachOther() throws Exception {
     Machine.needPrograms();
-    try (MachineSwarm others = MachineSwarm.start(1, 1); Swarmd one = others.another("one");
+    try (MachineSwarm others = MachineSwarm.builder().managers(1).start(); Swarmd one = others.another("one");
         Swarmd two = others.another("two")) {
       await().atMost(Swarm.PATIENCE).until(() -> one.docker("version").succeeded() && two.docker("version").succeeded());
       String first = others.ipv6(one.machine());

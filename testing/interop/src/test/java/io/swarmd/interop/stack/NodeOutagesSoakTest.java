@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.swarmd.api.Task;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
@@ -42,7 +43,7 @@ class NodeOutagesSoakTest {
   @BeforeAll
   void start() throws IOException {
     Machine.needPrograms();
-    machines = MachineSwarm.start(1, 3, (_, _) -> List.of("--executor", "process", "--live-restore"));
+    machines = MachineSwarm.builder().managers(1).workers(2).flags("--live-restore").start();
     node(1).docker("network", "create", "--driver", "overlay", "back").orFail();
   }
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.model.status.NextStep;
 import io.swarmd.testtools.engine.Daemon;
 import io.swarmd.testtools.engine.Machine;
@@ -55,7 +56,7 @@ class PortRangeTest {
   @BeforeEach
   void start() throws IOException {
     Machine.needPrograms();
-    machines = MachineSwarm.start(1, 3);
+    machines = MachineSwarm.builder().managers(1).workers(2).start();
   }
 
   @AfterEach

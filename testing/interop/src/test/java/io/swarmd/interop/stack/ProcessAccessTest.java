@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.engine.Daemon;
 import io.swarmd.testtools.engine.Machine;
 import io.swarmd.testtools.engine.Output;
@@ -35,7 +36,7 @@ class ProcessAccessTest {
   @BeforeAll
   static void start() throws IOException {
     Machine.needPrograms();
-    machines = MachineSwarm.start(1, 2);
+    machines = MachineSwarm.builder().managers(1).workers(1).start();
     manager = machines.nodes().getFirst();
     manager.docker("network", "create", "-d", "overlay", "own").orFail();
     // It has its own network, so other processes cannot reach its port on localhost.

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.Checkout;
 import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
@@ -56,8 +57,7 @@ class PrometheusTest {
   void findsEveryNodeAndReadsIt() throws IOException {
     Machine.needPrograms();
     assumeTrue(Files.isExecutable(Path.of("/usr/bin/prometheus")), "no Prometheus");
-    machines = MachineSwarm.start(1, 3,
-        (machine, directory) -> List.of("--executor", "process", "--listen-metrics", "0.0.0.0:9323"));
+    machines = MachineSwarm.builder().managers(1).workers(2).flags("--listen-metrics", "0.0.0.0:9323").start();
     Swarmd manager = machines.leader();
     manager.docker("service", "create", "-d", "--name", "web", "--replicas", "2", "host", "sleep", "1000").orFail();
     Machine machine = manager.machine();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.model.release.Release;
 import io.swarmd.testtools.Tools;
 import io.swarmd.testtools.engine.Lan;
@@ -12,8 +13,6 @@ import io.swarmd.testtools.engine.Machine;
 import io.swarmd.testtools.program.BuiltProgram;
 import io.swarmd.testtools.program.ReleasedBuild;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,13 +25,6 @@ class PublicAddressesTest {
   private static final int VXLAN = 4789;
   private static final int TUNNEL = 51_820;
 
-  private record Processes(BuiltProgram program) implements MachineSwarm.Executors {
-    @Override
-    public List<String> prepare(Machine machine, Path directory) {
-      return List.of("--executor", "process", "--live-restore");
-    }
-  }
-
   @BeforeEach
   void needPrograms() {
     Machine.needPrograms();
@@ -40,11 +32,11 @@ class PublicAddressesTest {
   }
 
   private static MachineSwarm start(BuiltProgram program) throws Exception {
-    return MachineSwarm.start(1, 3, new Processes(program), directory -> {
+    return MachineSwarm.builder().managers(1).workers(2).program(program).flags("--live-restore").network(directory -> {
       Lan lan = Lan.withPublicAddresses(directory);
       lan.count(VXLAN);
       return lan;
-    });
+    }).start();
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.swarmd.interop.stack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.interop.stack.Load.Request;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

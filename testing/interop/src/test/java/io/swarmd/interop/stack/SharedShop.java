@@ -1,6 +1,7 @@
 package io.swarmd.interop.stack;
 
 import io.swarmd.interop.SharedSwarmExtension;
+import io.swarmd.interop.fixture.MachineSwarm;
 import java.io.IOException;
 import java.util.List;
 
@@ -21,7 +22,7 @@ final class SharedShop extends SharedSwarmExtension {
 
   @Override
   protected Started start(Class<?> parameterType) throws IOException {
-    Shop shop = new Shop(MachineSwarm.start(MACHINES, MACHINES), "host");
+    Shop shop = new Shop(MachineSwarm.builder().managers(MACHINES).start(), "host");
     shop.deploy("1");
     shop.awaitOpen();
     return new Started(shop.machines(), List.of(shop));

@@ -7,6 +7,7 @@ import io.swarmd.api.NetworkAttachment;
 import io.swarmd.api.Task;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.engine.Machine;
 import io.swarmd.testtools.engine.Output;
 import java.util.HashSet;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.Tools;
 import io.swarmd.testtools.engine.Machine;
 import java.util.List;
@@ -39,7 +40,7 @@ class SitesTest {
   void namesVirtualIpsAndPublishedPortsWorkAcrossSites() throws Exception {
     Machine.needPrograms();
     Tools.need("wireguard-go");
-    try (MachineSwarm machines = MachineSwarm.start(1, 2)) {
+    try (MachineSwarm machines = MachineSwarm.builder().managers(1).workers(1).start()) {
       machines.addSite(1, 2);
       machines.addSite(2, 1);
       Swarmd manager = machines.running();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.swarmd.interop.Swarm;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.interop.stack.Load.Request;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -8,6 +8,7 @@ import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.engine.Machine;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ class UpdateLosesMachineTest {
   @Test
   void allTasksEndOnTheNewVersion() throws Exception {
     Machine.needPrograms();
-    try (MachineSwarm machines = MachineSwarm.start(1, 3)) {
+    try (MachineSwarm machines = MachineSwarm.builder().managers(1).workers(2).start()) {
       machines.heartbeat("1s");
       Swarmd manager = machines.nodes().getFirst();
       Swarmd dying = machines.nodes().getLast();
