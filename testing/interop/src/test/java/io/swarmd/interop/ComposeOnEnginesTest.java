@@ -3,6 +3,7 @@ package io.swarmd.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.EngineImage;
 import io.swarmd.testtools.engine.Output;
@@ -62,9 +63,9 @@ class ComposeOnEnginesTest {
       configs: {settings: {file: ./settings}}
       """;
 
-  private final EngineSwarm engines;
+  private final MachineSwarm engines;
 
-  ComposeOnEnginesTest(EngineSwarm engines) {
+  ComposeOnEnginesTest(MachineSwarm engines) {
     this.engines = engines;
   }
 
@@ -80,7 +81,7 @@ class ComposeOnEnginesTest {
   }
 
   private Path application(String release) throws IOException {
-    Path directory = engines.folder();
+    Path directory = engines.directory();
     Files.writeString(directory.resolve("token"), "hush");
     Files.writeString(directory.resolve("settings"), "colour=blue");
     return Files.writeString(directory.resolve("compose.yml"),
@@ -89,7 +90,7 @@ class ComposeOnEnginesTest {
 
   /** Runs a shell line in a container of the service, on any Engine that has one. */
   private String in(String service, String line) {
-    Engine engine = engines.engines().stream().filter(its -> !its.containers(service).isEmpty()).findFirst()
+    Engine engine = engines.stockNodes().stream().filter(its -> !its.containers(service).isEmpty()).findFirst()
         .orElseThrow();
     return engine.in(engine.containers(service).getFirst(), line).text().strip();
   }
@@ -134,7 +135,7 @@ class ComposeOnEnginesTest {
 
   private void awaitRelease(String release) {
     await("release " + release + " runs alone").atMost(Swarm.PATIENCE).ignoreExceptions().untilAsserted(() ->
-        assertThat(engines.engines().stream().flatMap(engine -> engine.containers("shop_api").stream()
+        assertThat(engines.stockNodes().stream().flatMap(engine -> engine.containers("shop_api").stream()
             .map(container -> engine.in(container, "echo $RELEASE").orFail()))).hasSize(2).containsOnly(release));
   }
 
@@ -144,7 +145,7 @@ class ComposeOnEnginesTest {
         assertThat(user.types(kind, "ls", "-q").orFail()).isEmpty();
       }
       assertThat(user.types("network", "ls", "--format", "{{.Name}}").orFail()).doesNotContain("shop");
-      assertThat(engines.engines()).allSatisfy(engine ->
+      assertThat(engines.stockNodes()).allSatisfy(engine ->
           assertThat(engine.docker("ps", "-q", "--filter", "name=shop").orFail()).isEmpty());
     });
   }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Task;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.engine.Engine;
 import java.nio.file.Files;
 import java.util.List;
@@ -22,10 +23,10 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ResourceLock(SharedSwarm.OURS)
 class EngineLifecycleTest {
 
-  private final EngineSwarm engines;
+  private final MachineSwarm engines;
   private final Swarm swarm;
 
-  EngineLifecycleTest(EngineSwarm engines) {
+  EngineLifecycleTest(MachineSwarm engines) {
     this.engines = engines;
     this.swarm = engines.swarm();
   }
@@ -39,7 +40,7 @@ class EngineLifecycleTest {
   @Tag("dispatch-93")
   @Tag("dispatch-100")
   void anEngineJoinsLeavesAndComesBack() throws Exception {
-    Engine engine = engines.another("engine3");
+    Engine engine = engines.anotherEngine("engine3");
     try {
       Node first = joins(engine);
       inOrder(engine);
@@ -102,20 +103,20 @@ class EngineLifecycleTest {
     String node = swarm.ready("engine2").orElseThrow().getId();
     swarm.swarmctl().shows("node", "drain", node);
     await().atMost(Swarm.PATIENCE).untilAsserted(() -> {
-      assertThat(engines.engine(2).containers("moving")).isEmpty();
-      assertThat(engines.engine(1).containers("moving")).hasSize(4);
+      assertThat(engines.engine("engine2").containers("moving")).isEmpty();
+      assertThat(engines.engine("engine1").containers("moving")).hasSize(4);
     });
     swarm.swarmctl().shows("node", "activate", node);
     swarm.swarmctl().shows("service", "scale", "moving=8");
     swarm.awaitRunning("moving", 8);
-    assertThat(engines.engine(2).containers("moving")).hasSize(4);
+    assertThat(engines.engine("engine2").containers("moving")).hasSize(4);
   }
 
   @Test
   void anEngineThatIsKilledAndStartedAgainTakesItsTasksBack() {
     swarm.create(Services.on("engine2", Services.waiting("steady", 2)).build());
     List<Task> before = swarm.awaitRunning("steady", 2);
-    Engine engine = engines.engine(2);
+    Engine engine = engines.engine("engine2");
     engine.kill();
     engine.start();
     swarm.awaitReady("engine2");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.swarmd.api.Task;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.EngineImage;
 import java.util.HashSet;
@@ -25,10 +26,10 @@ class Ipv6OnEnginesTest {
       + "LocalPort => 80, V6Only => 0, Listen => 9) or die $@; while (my $caller = $server->accept) { print $caller "
       + "`hostname`; close $caller }";
 
-  private final EngineSwarm engines;
+  private final MachineSwarm engines;
   private final Swarm swarm;
 
-  Ipv6OnEnginesTest(EngineSwarm engines) {
+  Ipv6OnEnginesTest(MachineSwarm engines) {
     this.engines = engines;
     this.swarm = engines.swarm();
   }
@@ -61,7 +62,7 @@ class Ipv6OnEnginesTest {
     assertThat(tasks).extracting(task -> task.getNetworks(0).getAddresses(1))
         .containsExactlyInAnyOrder("fd00:6::3/64", "fd00:6::4/64", "fd00:6::5/64");
     Set<String> shown = new HashSet<>();
-    for (Engine engine : engines.engines()) {
+    for (Engine engine : engines.stockNodes()) {
       List<String> containers = engine.containers("web");
       List<String> here = shown(engine);
       shown.addAll(here);
@@ -70,7 +71,7 @@ class Ipv6OnEnginesTest {
     }
     assertThat(shown).hasSize(3).isEqualTo(new HashSet<>(tasks.stream()
         .map(task -> bare(task.getNetworks(0).getAddresses(1))).toList()));
-    Engine engine = engines.engine(2);
+    Engine engine = engines.engine("engine2");
     engine.docker("run", "-d", "--name", "guest", "--network", "six", "--ip6", "fd00:6::77", EngineImage.NAME, "sleep",
         "1000").orFail();
     assertThat(engine.docker("inspect", "-f", "{{.NetworkSettings.Networks.six.GlobalIPv6Address}}", "guest").orFail())

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.engine.EngineImage;
 import io.swarmd.testtools.engine.Output;
 import java.util.List;
@@ -22,7 +23,7 @@ class JobsAndUpdatesOnEnginesTest {
 
   private final Swarm swarm;
 
-  JobsAndUpdatesOnEnginesTest(EngineSwarm engines) {
+  JobsAndUpdatesOnEnginesTest(MachineSwarm engines) {
     this.swarm = engines.swarm();
   }
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.swarmd.api.RestartPolicy;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.TaskState;
+import io.swarmd.interop.fixture.MachineSwarm;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,7 +22,7 @@ class LogsTest {
   private final Swarm swarm;
   private final Swarmctl swarmctl;
 
-  LogsTest(EngineSwarm engines) {
+  LogsTest(MachineSwarm engines) {
     this.swarm = engines.swarm();
     this.swarmctl = swarm.swarmctl();
   }

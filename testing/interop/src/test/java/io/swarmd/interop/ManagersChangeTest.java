@@ -7,6 +7,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Task;
 import io.swarmd.identity.certificate.CertificateChain;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.engine.Engine;
 import java.nio.file.Files;
 import java.security.cert.X509Certificate;
@@ -31,9 +32,9 @@ class ManagersChangeTest {
   private static final int REPLICAS = 4;
   private static final Duration ROTATION = Duration.ofSeconds(90);
 
-  private final EngineSwarm engines;
+  private final MachineSwarm engines;
 
-  ManagersChangeTest(EngineSwarm engines) {
+  ManagersChangeTest(MachineSwarm engines) {
     this.engines = engines;
   }
 
@@ -58,14 +59,14 @@ class ManagersChangeTest {
 
   private void allEnginesAreUp() {
     await("all Engines are up").atMost(Swarm.PATIENCE).ignoreExceptions().untilAsserted(() ->
-        engines.engines().forEach(engine -> assertThat(swarm().ready(engine.machine().name())).isPresent()));
+        engines.stockNodes().forEach(engine -> assertThat(swarm().ready(engine.machine().name())).isPresent()));
   }
 
   /** Checks that the tasks and their containers are the same and have run all the time. */
   private void nothingWasReplaced(List<Task> tasks, Set<String> containers) {
     assertThat(ids(swarm().tasks("lasting"))).containsExactlyInAnyOrderElementsOf(ids(tasks));
     assertThat(swarm().containers("lasting")).isEqualTo(containers);
-    assertThat(engines.engines().stream().mapToInt(engine -> engine.containers("lasting").size()).sum())
+    assertThat(engines.stockNodes().stream().mapToInt(engine -> engine.containers("lasting").size()).sum())
         .isEqualTo(REPLICAS);
   }
 
@@ -82,7 +83,7 @@ class ManagersChangeTest {
     assertThat(ids(swarm().running("lasting"))).containsAll(ids(tasks));
     assertThat(swarm().containers("lasting")).containsAll(containers);
     leader.start();
-    await("all managers").atMost(Swarm.PATIENCE).ignoreExceptions().until(() -> engines.managers().stream()
+    await("all managers").atMost(Swarm.PATIENCE).ignoreExceptions().until(() -> engines.nodes().stream()
         .allMatch(manager -> manager.swarm().nodes().stream()
             .filter(node -> node.getStatus().getState() == NodeStatus.State.READY).count() >= 5));
   }
@@ -92,8 +93,8 @@ class ManagersChangeTest {
   void allManagersStartAgain() {
     List<Task> tasks = swarm().running("lasting");
     Set<String> containers = swarm().containers("lasting");
-    engines.managers().parallelStream().forEach(Swarmd::stop);
-    engines.managers().forEach(Swarmd::start);
+    engines.nodes().parallelStream().forEach(Swarmd::stop);
+    engines.nodes().forEach(Swarmd::start);
     allEnginesAreUp();
     await().atMost(Swarm.PATIENCE).ignoreExceptions().untilAsserted(() -> assertThat(swarm().running("lasting"))
         .hasSize(REPLICAS));
@@ -104,15 +105,15 @@ class ManagersChangeTest {
   void everyEngineTakesCertificatesOfANewRoot() throws Exception {
     List<Task> tasks = swarm().running("lasting");
     Set<String> containers = swarm().containers("lasting");
-    X509Certificate before = certificate(engines.engine(2));
+    X509Certificate before = certificate(engines.engine("engine2"));
     swarm().swarmctl().shows("cluster", "update", "default", "--rotate-ca");
     await("the rotation ends").atMost(ROTATION).ignoreExceptions()
         .until(() -> !swarm().cluster().getRootCa().hasRootRotation());
-    for (Engine engine : engines.engines()) {
+    for (Engine engine : engines.stockNodes()) {
       assertThat(Files.readString(engine.certificates().resolve("swarm-root-ca.crt")).strip())
           .isEqualTo(swarm().cluster().getRootCa().getCaCert().toStringUtf8().strip());
     }
-    X509Certificate after = certificate(engines.engine(2));
+    X509Certificate after = certificate(engines.engine("engine2"));
     assertThat(after.getSerialNumber()).isNotEqualTo(before.getSerialNumber());
     Node node = swarm().ready("engine2").orElseThrow();
     assertThat(after.getSubjectX500Principal().getName()).isEqualTo("CN=" + node.getId() + ",OU=swarm-worker,O="

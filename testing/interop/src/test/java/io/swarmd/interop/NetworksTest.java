@@ -13,6 +13,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.EngineImage;
 import java.util.List;
@@ -31,10 +32,10 @@ class NetworksTest {
 
   private static final int PORT = 80;
 
-  private final EngineSwarm engines;
+  private final MachineSwarm engines;
   private final Swarm swarm;
 
-  NetworksTest(EngineSwarm engines) {
+  NetworksTest(MachineSwarm engines) {
     this.engines = engines;
     this.swarm = engines.swarm();
   }
@@ -63,7 +64,7 @@ class NetworksTest {
   }
 
   private Engine engine(Task task) {
-    return engines.engines().stream()
+    return engines.stockNodes().stream()
         .filter(engine -> engine.machine().name().equals(node(task).getDescription().getHostname())).findFirst()
         .orElseThrow();
   }
@@ -89,7 +90,7 @@ class NetworksTest {
     reach(tasks.getLast(), tasks.getFirst(), network);
     swarm.removeAll();
     swarm.swarmctl().shows("network", "rm", "back");
-    await().atMost(Swarm.PATIENCE).untilAsserted(() -> engines.engines().forEach(engine ->
+    await().atMost(Swarm.PATIENCE).untilAsserted(() -> engines.stockNodes().forEach(engine ->
         assertThat(engine.docker("network", "ls", "--format", "{{.Name}}").orFail().lines()).doesNotContain("back")));
   }
 
@@ -121,8 +122,8 @@ class NetworksTest {
       assertThat(attachment.getNetwork().getId()).isEqualTo(first.getNetwork().getId());
       assertThat(attachment.getAddressesList()).singleElement().asString().matches("10\\.\\d+\\.\\d+\\.\\d+/24");
     });
-    String container = engines.engine(2).container("public").orElseThrow();
-    assertThat(engines.engine(2).docker("inspect", "-f", "{{.NetworkSettings.Networks.ingress.IPAddress}}", container)
+    String container = engines.engine("engine2").container("public").orElseThrow();
+    assertThat(engines.engine("engine2").docker("inspect", "-f", "{{.NetworkSettings.Networks.ingress.IPAddress}}", container)
         .orFail()).isEqualTo(first.getAddresses(0).replaceAll("/.*", ""));
   }
 
@@ -134,7 +135,7 @@ class NetworksTest {
     spec.getDriverConfigBuilder().setName("overlay");
     String network = swarm.api().createNetwork(CreateNetworkRequest.newBuilder().setSpec(spec).build()).getNetwork()
         .getId();
-    Engine engine = engines.engine(2);
+    Engine engine = engines.engine("engine2");
     // The Engine fails this command if the managers do not attach the container in time.
     engine.docker("run", "-d", "--name", "guest", "--network", "open", EngineImage.NAME, "sleep", "1000").orFail();
     List<Task> attachments = attachments(network);

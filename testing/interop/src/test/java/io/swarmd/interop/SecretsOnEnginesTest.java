@@ -3,6 +3,7 @@ package io.swarmd.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.EngineImage;
 import java.nio.file.Files;
@@ -21,13 +22,13 @@ class SecretsOnEnginesTest {
 
   private static final String NODE = "engine2";
 
-  private final EngineSwarm engines;
+  private final MachineSwarm engines;
   private final Engine engine;
   private final Swarm swarm;
 
-  SecretsOnEnginesTest(EngineSwarm engines) {
+  SecretsOnEnginesTest(MachineSwarm engines) {
     this.engines = engines;
-    this.engine = engines.engine(2);
+    this.engine = engines.engine("engine2");
     this.swarm = engines.swarm();
   }
 
@@ -37,7 +38,7 @@ class SecretsOnEnginesTest {
   }
 
   private Path file(String name, String text) throws Exception {
-    return Files.writeString(engines.folder().resolve(name), text);
+    return Files.writeString(engines.directory().resolve(name), text);
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.swarmd.interop;
 
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.TaskExecutor;
 import java.io.IOException;
 import java.util.List;
 
@@ -14,16 +16,18 @@ final class SharedSwarm extends SharedSwarmExtension {
   /** Lock for tests that use the swarm managed by an Engine. */
   static final String STOCK = "an Engine's swarm";
 
-  private static final int MANAGERS = 3;
-  private static final int ENGINES = 2;
-
   SharedSwarm() {
-    super(EngineSwarm.class, StockManager.class);
+    super(MachineSwarm.class, StockManager.class);
   }
 
   @Override
   protected Started start(Class<?> parameterType) throws IOException {
-    AutoCloseable swarm = parameterType == EngineSwarm.class ? EngineSwarm.start(MANAGERS, ENGINES) : StockManager.start();
+    AutoCloseable swarm = parameterType == MachineSwarm.class ? startOurs() : StockManager.start();
     return new Started(swarm, List.of(swarm));
+  }
+
+  private static MachineSwarm startOurs() throws IOException {
+    return MachineSwarm.builder().managers(3).executor(TaskExecutor.HOLLOW).managersRunNoTasks()
+        .stockWorkers("engine1", "engine2").firstManagerOnStockWorker().heartbeat("4s").start();
   }
 }

@@ -8,6 +8,7 @@ import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.RestartPolicy;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.engine.Engine;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,13 +28,13 @@ class SpecificationTest {
   private static final String NODE = "engine2";
   private static final int MEGABYTE = 1 << 20;
 
-  private final EngineSwarm engines;
+  private final MachineSwarm engines;
   private final Engine engine;
   private final Swarm swarm;
 
-  SpecificationTest(EngineSwarm engines) {
+  SpecificationTest(MachineSwarm engines) {
     this.engines = engines;
-    this.engine = engines.engine(2);
+    this.engine = engines.engine("engine2");
     this.swarm = engines.swarm();
   }
 
@@ -96,7 +97,7 @@ class SpecificationTest {
 
   @Test
   void mounts() throws Exception {
-    Path shared = Files.createDirectories(engines.folder().resolve("shared"));
+    Path shared = Files.createDirectories(engines.directory().resolve("shared"));
     Files.writeString(shared.resolve("note"), "from the node");
     ServiceSpec.Builder spec = Services.waiting("mounting", 1);
     spec.getTaskBuilder().getContainerBuilder()
@@ -139,7 +140,7 @@ class SpecificationTest {
     String ask = "exec 3<> /dev/tcp/" + address + "/8088 && cat <&3";
     // A running task may not listen yet.
     await().atMost(Swarm.PATIENCE).ignoreExceptions().untilAsserted(() ->
-        assertThat(engines.engine(1).machine().run("bash", "-c", ask).orFail())
+        assertThat(engines.engine("engine1").machine().run("bash", "-c", ask).orFail())
             .isEqualTo(engine.in(container, "hostname").orFail()));
   }
 }

@@ -3,6 +3,7 @@ package io.swarmd.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.engine.Daemon;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,10 +29,10 @@ class StreamingCommandsTest {
   private static final String COUNTING =
       "trap 'exit 0' TERM; n=0; while :; do n=$((n + 1)); echo \"$HOSTNAME release$RELEASE $n\"; sleep 0.2; done";
 
-  private final EngineSwarm engines;
+  private final MachineSwarm engines;
   private final List<Daemon> commands = new ArrayList<>();
 
-  StreamingCommandsTest(EngineSwarm engines) {
+  StreamingCommandsTest(MachineSwarm engines) {
     this.engines = engines;
   }
 
@@ -47,7 +48,7 @@ class StreamingCommandsTest {
     private final Daemon daemon;
 
     Command(Swarmd manager, String name, String... words) {
-      outputFile = engines.folder().resolve("docker-" + name);
+      outputFile = engines.directory().resolve("docker-" + name);
       List<String> line = new ArrayList<>(List.of("docker", "-H", manager.dockerHost()));
       line.addAll(List.of(words));
       daemon = manager.machine().daemon(outputFile, line);
@@ -73,7 +74,7 @@ class StreamingCommandsTest {
     engines.swarm().create(Services.running("talking", 2, COUNTING).build());
     engines.swarm().awaitRunning("talking", 2);
     Swarmd leader = engines.leader();
-    Swarmd other = engines.managers().stream().filter(manager -> manager != leader).findFirst().orElseThrow();
+    Swarmd other = engines.nodes().stream().filter(manager -> manager != leader).findFirst().orElseThrow();
     Command logs = new Command(other, "logs", "service", "logs", "--follow", "--raw", "talking");
     Command events = new Command(other, "events", "events", "--filter", "type=service");
     logs.awaitLine("release ");

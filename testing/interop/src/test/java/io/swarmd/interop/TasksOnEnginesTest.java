@@ -11,6 +11,7 @@ import io.swarmd.api.RestartPolicy;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.engine.Engine;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,10 +29,10 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ResourceLock(SharedSwarm.OURS)
 class TasksOnEnginesTest {
 
-  private final EngineSwarm engines;
+  private final MachineSwarm engines;
   private final Swarm swarm;
 
-  TasksOnEnginesTest(EngineSwarm engines) {
+  TasksOnEnginesTest(MachineSwarm engines) {
     this.engines = engines;
     this.swarm = engines.swarm();
   }
@@ -46,7 +47,7 @@ class TasksOnEnginesTest {
   void replicasRunOnBothAndEveryStepIsReported() throws Exception {
     swarm.create(Services.waiting("plain", 4).build());
     List<Task> tasks = swarm.awaitRunning("plain", 4);
-    for (Engine engine : engines.engines()) {
+    for (Engine engine : engines.stockNodes()) {
       assertThat(engine.containers("plain")).hasSize(2);
       String log = Files.readString(engine.log());
       String node = swarm.ready(engine.machine().name()).orElseThrow().getId();
@@ -65,7 +66,7 @@ class TasksOnEnginesTest {
     ServiceSpec.Builder spec = Services.waiting("everywhere", 0).setGlobal(GlobalService.getDefaultInstance());
     swarm.create(spec.build());
     swarm.awaitRunning("everywhere", 2);
-    engines.engines().forEach(engine -> assertThat(engine.containers("everywhere")).hasSize(1));
+    engines.stockNodes().forEach(engine -> assertThat(engine.containers("everywhere")).hasSize(1));
   }
 
   @Test
@@ -103,11 +104,11 @@ class TasksOnEnginesTest {
         .setDelay(Duration.getDefaultInstance());
     swarm.create(spec.build());
     Task first = swarm.awaitRunning("checked", 1).getFirst();
-    String container = engines.engine(2).container("checked").orElseThrow();
-    assertThat(engines.engine(2).docker("inspect", "-f", "{{.State.Health.Status}}", container).orFail())
+    String container = engines.engine("engine2").container("checked").orElseThrow();
+    assertThat(engines.engine("engine2").docker("inspect", "-f", "{{.State.Health.Status}}", container).orFail())
         .isEqualTo("healthy");
 
-    engines.engine(2).in(container, "rm /tmp/healthy").orFail();
+    engines.engine("engine2").in(container, "rm /tmp/healthy").orFail();
     await().atMost(Swarm.PATIENCE).untilAsserted(() -> {
       Task failed = swarm.tasks("checked").stream().filter(task -> task.getId().equals(first.getId())).findFirst()
           .orElseThrow();
@@ -119,7 +120,7 @@ class TasksOnEnginesTest {
 
   @Test
   void tasksEndByTheirSignalOrWhenTheirTimeIsOver() throws Exception {
-    Path said = Files.createDirectories(engines.folder().resolve("said"));
+    Path said = Files.createDirectories(engines.directory().resolve("said"));
     ServiceSpec.Builder polite = Services.on("engine2", Services.running("polite", 1,
         "trap 'touch /said/goodbye; exit 0' USR1; touch /said/hello; while :; do sleep 0.1; done"));
     polite.getTaskBuilder().getContainerBuilder().setStopSignal("SIGUSR1").addMounts(Mounts.bind(said, "/said"));
@@ -134,7 +135,7 @@ class TasksOnEnginesTest {
     swarm.remove("polite");
     swarm.remove("deaf");
     assertThat(said.resolve("goodbye")).exists();
-    await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(engines.engine(2).docker("ps", "-a", "--format",
+    await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(engines.engine("engine2").docker("ps", "-a", "--format",
         "{{.Names}}").orFail().lines()).noneMatch(name -> name.startsWith("polite.") || name.startsWith("deaf.")));
   }
 
@@ -152,7 +153,7 @@ class TasksOnEnginesTest {
     });
     assertThat(swarm.running("rolling")).extracting(Task::getId)
         .doesNotContainAnyElementsOf(before.stream().map(Task::getId).toList());
-    engines.engines().forEach(engine -> engine.containers("rolling").forEach(container ->
+    engines.stockNodes().forEach(engine -> engine.containers("rolling").forEach(container ->
         assertThat(engine.in(container, "env").orFail()).contains("VERSION=2")));
   }
 

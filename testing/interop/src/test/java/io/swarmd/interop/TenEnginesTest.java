@@ -4,6 +4,9 @@ import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.Task;
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.SwarmBuilder;
+import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.Machine;
@@ -37,12 +40,13 @@ class TenEnginesTest {
   private static final Duration SETTLED = Duration.ofMinutes(4);
   private static final Duration PARTITION = Duration.ofMinutes(2);
 
-  private EngineSwarm engines;
+  private MachineSwarm engines;
 
   @BeforeEach
   void start() throws IOException {
     Machine.needPrograms();
-    engines = EngineSwarm.start(3, ENGINES);
+    engines = MachineSwarm.builder().managers(3).executor(TaskExecutor.HOLLOW).managersRunNoTasks()
+        .stockWorkers(SwarmBuilder.numbered("engine", ENGINES)).firstManagerOnStockWorker().heartbeat("4s").start();
   }
 
   @AfterEach
@@ -56,7 +60,7 @@ class TenEnginesTest {
   void everySlotHasExactlyOneTaskAfterEachFault() {
     timed("created", () -> engines.swarm().create(Services.waiting(SERVICE, REPLICAS).build()));
 
-    Engine killed = engines.engine(5);
+    Engine killed = engines.engine("engine5");
     timed("an Engine killed and started again", () -> {
       killed.kill();
       killed.start();
@@ -68,7 +72,7 @@ class TenEnginesTest {
     assertThat(ids()).as("no Engine was at fault").isEqualTo(before);
     timed("the killed manager started again", leader::start);
 
-    List<Engine> apart = List.of(engines.engine(3), engines.engine(7));
+    List<Engine> apart = List.of(engines.engine("engine3"), engines.engine("engine7"));
     timed("two Engines without a network for " + PARTITION.toSeconds() + " s", () -> {
       apart.forEach(engine -> engines.lan().unplug(engine.machine()));
       long begun = System.nanoTime();
@@ -83,8 +87,8 @@ class TenEnginesTest {
 
     List<String> settled = ids();
     timed("all managers killed and started again", () -> {
-      engines.managers().forEach(Swarmd::kill);
-      engines.managers().forEach(Swarmd::start);
+      engines.nodes().forEach(Swarmd::kill);
+      engines.nodes().forEach(Swarmd::start);
     });
     assertThat(ids()).as("no Engine was at fault").isEqualTo(settled);
   }
@@ -113,7 +117,7 @@ class TenEnginesTest {
   /** Checks that every Engine is up, every slot has one running task, and only the containers of these tasks run. */
   private void whole() {
     Swarm swarm = engines.swarm();
-    engines.engines().forEach(engine -> assertThat(swarm.ready(engine.machine().name())).isPresent());
+    engines.stockNodes().forEach(engine -> assertThat(swarm.ready(engine.machine().name())).isPresent());
     List<Task> running = swarm.running(SERVICE);
     assertThat(running).hasSize(REPLICAS);
     assertThat(running).extracting(Task::getSlot).doesNotHaveDuplicates();
@@ -122,7 +126,7 @@ class TenEnginesTest {
         .collect(Collectors.toMap(node -> node.getId(), node -> node.getDescription().getHostname()));
     Map<String, List<String>> reported = running.stream().collect(Collectors.groupingBy(
         task -> names.get(task.getNodeId()), TreeMap::new, Collectors.mapping(Task::getId, Collectors.toList())));
-    engines.engines().forEach(engine -> assertThat(taskIds(engine)).containsExactlyInAnyOrderElementsOf(
+    engines.stockNodes().forEach(engine -> assertThat(taskIds(engine)).containsExactlyInAnyOrderElementsOf(
         reported.getOrDefault(engine.machine().name(), List.of())));
   }
 
