@@ -3,6 +3,7 @@ package io.swarmd.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,36 +22,38 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Docker Engines lose the gossip relays that announce tasks on {@code swarmd} nodes to them: a manager, s1, and a worker, s2. */
+/** Docker Engines lose the gossip relays that announce tasks on {@code swarmd} nodes to them: a manager, m1, and a worker, m2. */
 @Timeout(600)
 class GossipRelayFailoverTest {
 
   private static final Duration DETECTION_TIMEOUT = Duration.ofSeconds(60);
-  private static final List<String> SWARMD_NODES = List.of("s1", "s2");
+  private static final List<String> SWARMD_NODES = List.of("m1", "m2");
   private static final Duration LAST_PACKET = Duration.ofSeconds(2);
   private static final Pattern DELETING =
       Pattern.compile("time=\"([^\"]+)\".*peerDbDelete transient condition - Key:(\\S+) (\\S+) cardinality:1");
 
-  private MixedSwarm mixed;
+  private MachineSwarm machines;
+  private MixedTasks mixed;
 
   @BeforeEach
   void start() throws IOException {
     Machine.needPrograms();
-    mixed = MixedSwarm.start(1, SWARMD_NODES.size(), 1);
-    mixed.swarm().create(MixedSwarm.serving("web", mixed.network("back", "10.9.0.0/24")).build());
+    machines = MachineSwarm.builder().managers(1).workers(1).stockWorkers("e1").start();
+    mixed = new MixedTasks(machines);
+    machines.swarm().create(MixedTasks.serving("web", mixed.network("back", "10.9.0.0/24")).build());
     mixed.awaitEverywhere("web");
   }
 
   @AfterEach
   void stop() throws IOException {
-    if (mixed != null) {
-      mixed.close();
+    if (machines != null) {
+      machines.close();
     }
   }
 
   /** The addresses of the running tasks, one on each node. */
   private Set<String> addresses() {
-    return mixed.names().stream().map(name -> MixedSwarm.address(mixed.task("web", name)))
+    return machines.names().stream().map(name -> MixedTasks.address(mixed.task("web", name)))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
@@ -84,7 +87,7 @@ class GossipRelayFailoverTest {
    * both steps.
    */
   private Duration timeWithoutRoute(String address) throws IOException {
-    List<String> log = Files.readAllLines(mixed.engine("e1").log());
+    List<String> log = Files.readAllLines(machines.engine("e1").log());
     Duration longest = Duration.ZERO;
     for (int line = 0; line < log.size(); line++) {
       Matcher deleting = DELETING.matcher(log.get(line));
@@ -103,13 +106,13 @@ class GossipRelayFailoverTest {
 
   /** Whether both relays have announced the address to the Engine. */
   private boolean isAnnouncedTwice(String address) throws IOException {
-    return Files.readAllLines(mixed.engine("e1").log()).stream().anyMatch(line ->
+    return Files.readAllLines(machines.engine("e1").log()).stream().anyMatch(line ->
         line.contains("peerDbAdd transient condition - Key:" + address + " ") && line.contains("cardinality:2"));
   }
 
   private void awaitLost(String name) {
-    String address = mixed.lan().address(mixed.machine(name));
-    await("the Engine misses " + name).atMost(DETECTION_TIMEOUT).until(() -> Files.readString(mixed.engine("e1").log())
+    String address = machines.lan().address(machines.machine(name));
+    await("the Engine misses " + name).atMost(DETECTION_TIMEOUT).until(() -> Files.readString(machines.engine("e1").log())
         .contains("/" + address + ", left gossip cluster"));
   }
 
@@ -118,29 +121,29 @@ class GossipRelayFailoverTest {
   @Tag("gossip-15")
   void relaysMayFailAndReturn() throws IOException {
     await("all are known").atMost(DETECTION_TIMEOUT).until(() -> new TreeSet<>(resolvedAddresses()).equals(addresses()));
-    String address = MixedSwarm.address(mixed.task("web", "s1"));
+    String address = MixedTasks.address(mixed.task("web", "m1"));
     // A name resolves as soon as one relay has announced it, and before its task listens or has a route back.
-    await("both relays announce s1").atMost(DETECTION_TIMEOUT).until(() -> isAnnouncedTwice(address));
-    await("the task on s1 answers").atMost(DETECTION_TIMEOUT).until(() -> mixed.replies("web", "e1", "", List.of(address))
+    await("both relays announce m1").atMost(DETECTION_TIMEOUT).until(() -> isAnnouncedTwice(address));
+    await("the task on m1 answers").atMost(DETECTION_TIMEOUT).until(() -> mixed.replies("web", "e1", "", List.of(address))
         .size() == 1);
     CompletableFuture<String> calling =
         CompletableFuture.supplyAsync(() -> keepCalling(address), Thread::startVirtualThread);
     await("the calls begin").atMost(DETECTION_TIMEOUT).until(() -> mixed.in("web", "e1", "ls /tmp").text().contains("calling"));
 
-    mixed.node("s2").kill();
-    awaitLost("s2");
+    machines.node("m2").kill();
+    awaitLost("m2");
     mixed.in("web", "e1", "touch /tmp/enough").orFail();
     String calls = calling.join();
     Duration without = timeWithoutRoute(address);
     assertThat(calls).as("the Engine had no way for %s", without)
         .matches(without.compareTo(LAST_PACKET) < 0 ? "\\d+ calls, 0 lost" : "\\d+ calls, [01] lost");
 
-    mixed.node("s1").kill();
-    awaitLost("s1");
+    machines.node("m1").kill();
+    awaitLost("m1");
     await().atMost(DETECTION_TIMEOUT).untilAsserted(() -> assertThat(resolvedAddresses()).as("tasks without a relay").hasSize(1));
     for (String name : SWARMD_NODES) {
-      mixed.node(name).start();
-      mixed.swarm().awaitReady(name);
+      machines.node(name).start();
+      machines.swarm().awaitReady(name);
     }
     // After a long outage a node gets a new task with another address.
     await("all are known again").atMost(DETECTION_TIMEOUT).ignoreExceptions()

@@ -3,6 +3,8 @@ package io.swarmd.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.swarmd.interop.fixture.MachineSwarm;
+import io.swarmd.interop.fixture.SwarmBuilder;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.Machine;
 import io.swarmd.testtools.program.BuiltProgram;
@@ -40,48 +42,50 @@ class MixedSoakTest {
   /** An Engine logs this when it starts to send with another key. */
   private static final String NEXT_KEY = "msg=\"Primary Key ";
 
-  private MixedSwarm mixed;
+  private MachineSwarm machines;
+  private MixedTasks mixed;
 
   @BeforeEach
   void start() throws IOException {
     Machine.needPrograms();
-    mixed = MixedSwarm.start(new BuiltProgram("swarmd").with("-Dswarmd.network-keys.period=" + KEY_PERIOD),
-        MANAGERS, EACH, EACH);
+    machines = MachineSwarm.builder().managers(MANAGERS).workers(EACH - MANAGERS).stockWorkers(SwarmBuilder.numbered("e", EACH))
+        .program(new BuiltProgram("swarmd").with("-Dswarmd.network-keys.period=" + KEY_PERIOD)).start();
+    mixed = new MixedTasks(machines);
   }
 
   @AfterEach
   void stop() throws IOException {
-    if (mixed != null) {
-      mixed.close();
+    if (machines != null) {
+      machines.close();
     }
   }
 
   @Test
   void everyPairIsConnectedSoonAfterEachFault() {
-    mixed.swarm().create(MixedSwarm.serving("web", mixed.network("back", "10.9.0.0/24")).build());
+    machines.swarm().create(MixedTasks.serving("web", mixed.network("back", "10.9.0.0/24")).build());
     settled("begun");
 
-    Engine engine = mixed.engine("e" + EACH);
+    Engine engine = machines.engine("e" + EACH);
     engine.kill();
     engine.start();
     settled("an Engine was killed and started");
 
-    Swarmd worker = mixed.node("s" + EACH);
+    Swarmd worker = machines.node("m" + EACH);
     worker.kill();
     worker.start();
     await("it is back").atMost(Swarm.PATIENCE).until(() -> worker.docker("version").succeeded());
     settled("a worker's swarmd was killed and started");
 
-    for (String name : List.of("e1", "s" + EACH)) {
-      mixed.lan().unplug(mixed.machine(name));
+    for (String name : List.of("e1", "m" + EACH)) {
+      machines.lan().unplug(machines.machine(name));
       pause(OUTAGE_SECONDS);
-      mixed.lan().plug(mixed.machine(name));
+      machines.lan().plug(machines.machine(name));
       settled(name + " was cut off");
     }
 
-    List<Swarmd> managers = IntStream.rangeClosed(1, MANAGERS).mapToObj(number -> mixed.node("s" + number)).toList();
+    List<Swarmd> managers = IntStream.rangeClosed(1, MANAGERS).mapToObj(number -> machines.node("m" + number)).toList();
     Map<String, String> nodesByAddress = nodesByAddress();
-    List<String> others = mixed.names().stream().filter(name -> managers.stream()
+    List<String> others = machines.names().stream().filter(name -> managers.stream()
         .noneMatch(manager -> manager.machine().name().equals(name))).toList();
     managers.forEach(Swarmd::kill);
     pause(OUTAGE_SECONDS);
@@ -89,9 +93,9 @@ class MixedSoakTest {
     managers.forEach(Swarmd::start);
     settled("all managers were killed and started");
 
-    mixed.lan().unplug(engine.machine());
+    machines.lan().unplug(engine.machine());
     awaitNextKey();
-    mixed.lan().plug(engine.machine());
+    machines.lan().plug(engine.machine());
     settled("keys were replaced while an Engine was cut off");
   }
 
@@ -101,7 +105,7 @@ class MixedSoakTest {
   }
 
   private long keysOfFirst() {
-    try (Stream<String> log = Files.lines(mixed.engine("e1").log())) {
+    try (Stream<String> log = Files.lines(machines.engine("e1").log())) {
       return log.filter(line -> line.contains(NEXT_KEY)).count();
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
@@ -115,15 +119,15 @@ class MixedSoakTest {
 
   /** Waits until the managers have replaced all tasks. The time limit for the network starts then. */
   private void settled(String event) {
-    mixed.names().forEach(name -> mixed.swarm().awaitReady(name));
+    machines.names().forEach(name -> machines.swarm().awaitReady(name));
     mixed.awaitEverywhere("web");
-    checkTraffic(event, mixed.names(), nodesByAddress());
+    checkTraffic(event, machines.names(), nodesByAddress());
   }
 
   /** The nodes by the addresses of their tasks. */
   private Map<String, String> nodesByAddress() {
-    return mixed.names().stream()
-        .collect(Collectors.toMap(name -> MixedSwarm.address(mixed.task("web", name)), name -> name));
+    return machines.names().stream()
+        .collect(Collectors.toMap(name -> MixedTasks.address(mixed.task("web", name)), name -> name));
   }
 
   private void checkTraffic(String event, List<String> names, Map<String, String> nodesByAddress) {

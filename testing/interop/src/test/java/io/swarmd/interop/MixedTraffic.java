@@ -1,6 +1,6 @@
 package io.swarmd.interop;
 
-import io.swarmd.interop.MixedSwarm.Reply;
+import io.swarmd.interop.MixedTasks.Reply;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -22,7 +22,7 @@ final class MixedTraffic {
   /** The calling node and the address it calls. */
   private record Pair(String name, String address) {}
 
-  private final MixedSwarm mixed;
+  private final MixedTasks mixed;
   private final String service;
   private final List<String> names;
   private final Map<String, String> nodesByAddress;
@@ -33,7 +33,7 @@ final class MixedTraffic {
    * @param names of the running nodes
    * @param nodesByAddress the nodes by the addresses of their tasks
    */
-  MixedTraffic(MixedSwarm mixed, String service, List<String> names, Map<String, String> nodesByAddress) {
+  MixedTraffic(MixedTasks mixed, String service, List<String> names, Map<String, String> nodesByAddress) {
     this.mixed = mixed;
     this.service = service;
     this.names = names;
