@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.swarmd.interop.Commands;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.EngineImage;
 import io.swarmd.testtools.engine.Machine;
@@ -31,7 +32,7 @@ class TakeOverAndBackTest {
     Machine.needPrograms();
   }
 
-  private static Set<String> createEverywhere(DockerSwarm swarm, String... names) {
+  private static Set<String> createEverywhere(MoveFromDocker swarm, String... names) {
     swarm.engine("m1").docker("service", "create", "-d", "--no-resolve-image", "--name", "all", "--mode", "global",
         EngineImage.NAME, "sh", "-c", WAITING).orFail();
     await("one on each machine").atMost(Swarm.PATIENCE)
@@ -44,10 +45,10 @@ class TakeOverAndBackTest {
   @Tag("takeover-19")
   void threeManagersAreMovedAndComeBack() throws IOException {
     String[] names = {"m1", "m2", "m3"};
-    try (DockerSwarm swarm = DockerSwarm.start(3, 0)) {
+    try (MoveFromDocker swarm = new MoveFromDocker(MachineSwarm.builder().stockManagers(names))) {
       Set<String> before = createEverywhere(swarm, names);
-      Engine last = swarm.another(DockerSwarm.LAST);
-      swarm.joinAsLast(last, swarm.address(DockerSwarm.LAST));
+      Engine last = swarm.machines().anotherEngine(MoveFromDocker.LAST);
+      swarm.joinAsLast(last, swarm.address(MoveFromDocker.LAST));
       swarm.demote(last, names);
       last.stop();
       Swarmd taking = swarm.takeOver(last, "swarmd");
@@ -71,7 +72,7 @@ class TakeOverAndBackTest {
   @Test
   @Tag("takeover-17")
   void oneMachineIsEnough() throws IOException {
-    try (DockerSwarm swarm = DockerSwarm.start(1, 0)) {
+    try (MoveFromDocker swarm = new MoveFromDocker(MachineSwarm.builder().stockManagers("m1"))) {
       Set<String> before = createEverywhere(swarm, "m1");
       Machine machine = swarm.engine("m1").machine();
       String forward = "PREROUTING -t nat -p tcp -d " + swarm.address("m1") + " --dport " + Swarmd.PORT
@@ -85,7 +86,7 @@ class TakeOverAndBackTest {
           "iptables -I FORWARD -j ACCEPT", "iptables -A " + forward, "iptables -A " + forwardOwn,
           // Otherwise the machine's first Engine would be considered lost.
           "nsenter --net=/run/netns/inner iptables -A OUTPUT -p tcp --dport 7946 -j REJECT");
-      Engine last = swarm.beside(DockerSwarm.LAST, "m1",
+      Engine last = swarm.machines().anotherEngine(MoveFromDocker.LAST, machine,
           Stream.concat(Stream.of("nsenter", "--net=/run/netns/inner"), Engine.program().stream()).toList());
       swarm.joinAsLast(last, "0.0.0.0");
       Commands.retryOnConflict(() -> last.docker("node", "demote", idOf(swarm.engine("m1")))).orFail();

@@ -13,6 +13,7 @@ import io.swarmd.api.Task;
 import io.swarmd.identity.transport.ControlSocket;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.store.ReplicatedLog.Stored;
 import io.swarmd.takeover.EngineSwarm;
 import io.swarmd.takeover.EngineSwarmReader;
@@ -57,13 +58,13 @@ class TakeOverTest {
       + "--workdir /tmp --endpoint-mode dnsrr";
   private static final String[] MACHINES = {"m1", "w1"};
 
-  private DockerSwarm swarm;
+  private MoveFromDocker swarm;
   private Engine last;
 
   @BeforeEach
   void start() throws IOException {
     Machine.needPrograms();
-    swarm = DockerSwarm.start(1, 1);
+    swarm = new MoveFromDocker(MachineSwarm.builder().stockManagers("m1").stockWorkers("w1"));
   }
 
   @AfterEach
@@ -112,8 +113,8 @@ class TakeOverTest {
     String guest = worker.docker("run", "-d", "--network", "back", EngineImage.NAME, "serve", "80").orFail();
     String guestAddress = addressIn(worker, guest);
 
-    last = swarm.another(DockerSwarm.LAST);
-    swarm.joinAsLast(last, swarm.address(DockerSwarm.LAST));
+    last = swarm.machines().anotherEngine(MoveFromDocker.LAST);
+    swarm.joinAsLast(last, swarm.address(MoveFromDocker.LAST));
     swarm.demote(last, "m1");
     Set<String> before = swarm.containers(MACHINES);
     readsTheEnginesState();
@@ -139,7 +140,7 @@ class TakeOverTest {
     Set<String> settled = swarm.containers(MACHINES);
     String oldRoot = Files.readString(last.certificates().resolve("swarm-root-ca.crt"));
     taking.docker("swarm", "ca", "--rotate", "--quiet").orFail();
-    for (String name : List.of("m1", "w1", DockerSwarm.LAST)) {
+    for (String name : List.of("m1", "w1", MoveFromDocker.LAST)) {
       await(name + " has the new root").atMost(Swarm.PATIENCE).until(() -> !oldRoot.equals(
           Files.readString(swarm.engine(name).certificates().resolve("swarm-root-ca.crt"))));
     }
@@ -155,10 +156,10 @@ class TakeOverTest {
    * The program that reads the Engine's state finds what the Engine itself reports, and its last answers before it was killed.
    */
   private void readsTheEnginesState() throws IOException {
-    Path directory = DockerSwarm.directory(last);
+    Path directory = MoveFromDocker.directory(last);
     List<String> command = new ArrayList<>(new BuiltProgram("swarmd").command());
     command.addAll(List.of("--take-over", directory.toString(), "--dry-run", "--state-dir",
-        swarm.folder().resolve("none").toString()));
+        swarm.machines().directory().resolve("none").toString()));
     assertThat(last.machine().run(command.toArray(String[]::new)).orFail())
         .contains("1 manager, 2 workers", "its Engine runs", "stop this Engine: systemctl stop docker.socket docker");
     ManagedChannel channel = ControlSocket.channel(last.controlSocket()).build();
@@ -198,11 +199,11 @@ class TakeOverTest {
 
   /** The machine of the last manager joins as a worker, with the token of the old swarm. */
   private void joinAgain(Swarmd manager) throws IOException {
-    Path directory = DockerSwarm.directory(last);
+    Path directory = MoveFromDocker.directory(last);
     Files.move(directory, directory.resolveSibling("swarm.before"));
     last.start();
-    last.join(manager.docker("swarm", "join-token", "-q", "worker").orFail(), swarm.address(DockerSwarm.LAST),
+    last.join(manager.docker("swarm", "join-token", "-q", "worker").orFail(), swarm.address(MoveFromDocker.LAST),
         manager.address()).orFail();
-    manager.swarm().awaitReady(DockerSwarm.LAST);
+    manager.swarm().awaitReady(MoveFromDocker.LAST);
   }
 }

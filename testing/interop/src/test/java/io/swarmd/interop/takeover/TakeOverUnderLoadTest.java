@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
+import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.interop.stack.Load;
 import io.swarmd.interop.stack.Load.Request;
 import io.swarmd.testtools.engine.Engine;
@@ -51,14 +52,15 @@ class TakeOverUnderLoadTest {
   @Test
   void noRequestFails() throws IOException {
     Machine.needPrograms();
-    try (DockerSwarm swarm = DockerSwarm.start(3, 2)) {
+    try (MoveFromDocker swarm = new MoveFromDocker(MachineSwarm.builder()
+        .stockManagers("m1", "m2", "m3").stockWorkers("w1", "w2"))) {
       deploy(swarm.engine("m1"));
       await("all run").atMost(Swarm.PATIENCE).until(() -> Stream.of(MACHINES)
           .flatMap(name -> Stream.of("page", "back").flatMap(service -> swarm.engine(name).containers(service).stream()))
           .count() == MACHINES.length + 3);
       Set<String> before = swarm.containers(MACHINES);
       List<String> hosts = Stream.of(MACHINES).map(swarm::address).toList();
-      try (Load load = new Load(swarm.lan().machine("client"), swarm.folder(), PER_SECOND, hosts)) {
+      try (Load load = new Load(swarm.machines().client(), swarm.machines().directory(), PER_SECOND, hosts)) {
         await("the page is there").atMost(Swarm.PATIENCE).until(() -> load.ended().stream().filter(request -> !request.failed())
             .map(Request::host).distinct().count() == hosts.size());
         int warm = load.ended().size();
@@ -88,9 +90,9 @@ class TakeOverUnderLoadTest {
     return Stream.of(begin, more).flatMap(Stream::of).toArray(String[]::new);
   }
 
-  private static void move(DockerSwarm swarm, Load load) {
-    Engine last = swarm.another(DockerSwarm.LAST);
-    swarm.joinAsLast(last, swarm.address(DockerSwarm.LAST));
+  private static void move(MoveFromDocker swarm, Load load) {
+    Engine last = swarm.machines().anotherEngine(MoveFromDocker.LAST);
+    swarm.joinAsLast(last, swarm.address(MoveFromDocker.LAST));
     load.listen();
     swarm.demote(last, "m3", "m2", "m1");
     load.listen();
