@@ -21,8 +21,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** Deploys a worker, which has no port to check. */
 @Tag("soak")
 @Timeout(900)
-@ExtendWith(SharedApplicationSwarm.class)
-@ResourceLock(value = SharedApplicationSwarm.LOCK, mode = ResourceAccessMode.READ)
+@ExtendWith(SharedApplicationServer.class)
+@ResourceLock(value = SharedApplicationServer.LOCK, mode = ResourceAccessMode.READ)
 @Execution(ExecutionMode.CONCURRENT)
 class CeleryDeploysTest {
 
@@ -37,7 +37,7 @@ class CeleryDeploysTest {
       """;
 
   @Test
-  void aWorkerIsOnlyCheckedForStayingUp(ApplicationSwarm swarm) throws IOException {
+  void aWorkerIsOnlyCheckedForStayingUp(ApplicationServer swarm) throws IOException {
     try (Site site = swarm.site(Application.DJANGO, "worker")) {
       site.install();
       String worker = site.service("worker");
@@ -57,7 +57,7 @@ class CeleryDeploysTest {
   }
 
   @Test
-  void aWorkerThatAlreadyCrashesDoesNotUndoAGoodVersion(ApplicationSwarm swarm) throws IOException {
+  void aWorkerThatAlreadyCrashesDoesNotUndoAGoodVersion(ApplicationServer swarm) throws IOException {
     try (Site site = swarm.site(Application.DJANGO, "crash-loop")) {
       site.startFirst("web");
       site.override(CRASHES_AFTER_AN_UPLOAD);
@@ -77,7 +77,7 @@ class CeleryDeploysTest {
   }
 
   /** For a moment, the service then looks as if it worked. */
-  private static void crashAndAwaitReplacement(ApplicationSwarm swarm, String service) {
+  private static void crashAndAwaitReplacement(ApplicationServer swarm, String service) {
     String container = swarm.engine().container(service).orElseThrow();
     String task = swarm.swarm().running(service).getFirst().getId();
     swarm.engine().docker("kill", container).orFail();

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Deploys Django with wrong settings. */
 @Tag("soak")
 @Timeout(900)
-@ExtendWith(SharedApplicationSwarm.class)
-@ResourceLock(value = SharedApplicationSwarm.LOCK, mode = ResourceAccessMode.READ)
+@ExtendWith(SharedApplicationServer.class)
+@ResourceLock(value = SharedApplicationServer.LOCK, mode = ResourceAccessMode.READ)
 @Execution(ExecutionMode.CONCURRENT)
 class DjangoMistakesTest {
 
@@ -37,7 +37,7 @@ class DjangoMistakesTest {
       "gunicorn-route, DJANGO_WITHOUT_NGINX, true",
       "nginx-port,     DJANGO,               false",
       "nginx-route,    DJANGO,               true"})
-  void noClientMeetsARejectedVersion(String stack, Application application, boolean isOnRoute, ApplicationSwarm swarm)
+  void noClientMeetsARejectedVersion(String stack, Application application, boolean isOnRoute, ApplicationServer swarm)
       throws IOException {
     try (Site site = swarm.site(application, stack)) {
       if (isOnRoute) {
@@ -62,7 +62,7 @@ class DjangoMistakesTest {
   }
 
   @Test
-  void theOldVersionReturnsIfItsVolumesMakeItStopFirst(ApplicationSwarm swarm) throws IOException {
+  void theOldVersionReturnsIfItsVolumesMakeItStopFirst(ApplicationServer swarm) throws IOException {
     try (Site site = swarm.site(Application.DJANGO, "stop-first")) {
       site.addRoute();
       site.install();

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** Deploys good versions of Django, which share their uploads and static files with the previous one. */
 @Tag("soak")
 @Timeout(900)
-@ExtendWith(SharedApplicationSwarm.class)
-@ResourceLock(value = SharedApplicationSwarm.LOCK, mode = ResourceAccessMode.READ)
+@ExtendWith(SharedApplicationServer.class)
+@ResourceLock(value = SharedApplicationServer.LOCK, mode = ResourceAccessMode.READ)
 @Execution(ExecutionMode.CONCURRENT)
 class DjangoReleasesTest {
 
@@ -32,7 +32,7 @@ class DjangoReleasesTest {
   private static final Map<String, String> NEXT_IMAGE = Map.of("RELEASE", "2", "TAG", "2");
 
   @Test
-  void aVersionWithAMigrationKeepsSessionsAndStaticFiles(ApplicationSwarm swarm) throws IOException {
+  void aVersionWithAMigrationKeepsSessionsAndStaticFiles(ApplicationServer swarm) throws IOException {
     try (Site site = install(swarm, "migration"); SteadyClient client = site.steadyClient("/")) {
       String oldStylesheet = stylesheet(site);
       assertThat(site.get("/visits").body()).isEqualTo("visit 1");
@@ -59,7 +59,7 @@ class DjangoReleasesTest {
   }
 
   @Test
-  void aPageThatAlwaysFailsIsNoReasonToRestore(ApplicationSwarm swarm) throws IOException {
+  void aPageThatAlwaysFailsIsNoReasonToRestore(ApplicationServer swarm) throws IOException {
     try (Site site = install(swarm, "broken-page"); SteadyClient client = site.steadyClient("/")) {
       site.deploy(Map.of("RELEASE", "2")).orFail();
       // The page is new to the proxy, so only the old task can tell that it has always failed.
@@ -77,7 +77,7 @@ class DjangoReleasesTest {
   }
 
   @Test
-  void uploadsInProgressOutliveTheSwitch(ApplicationSwarm swarm) throws Exception {
+  void uploadsInProgressOutliveTheSwitch(ApplicationServer swarm) throws Exception {
     try (Site site = install(swarm, "uploads");
         SlowUpload onPort = new SlowUpload(swarm.client(), site, site.urls("/uploads/on-port").getFirst());
         SlowUpload onRoute = new SlowUpload(swarm.client(), site, site.urls("/uploads/on-route").getLast())) {
@@ -101,7 +101,7 @@ class DjangoReleasesTest {
     }
   }
 
-  private static Site install(ApplicationSwarm swarm, String stack) throws IOException {
+  private static Site install(ApplicationServer swarm, String stack) throws IOException {
     Site site = swarm.site(Application.DJANGO, stack);
     site.addRoute();
     site.startFirst("web");

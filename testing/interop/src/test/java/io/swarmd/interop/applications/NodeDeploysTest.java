@@ -16,13 +16,13 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** Deploys a server that listens only on the address of its host name. */
 @Tag("soak")
 @Timeout(900)
-@ExtendWith(SharedApplicationSwarm.class)
-@ResourceLock(value = SharedApplicationSwarm.LOCK, mode = ResourceAccessMode.READ)
+@ExtendWith(SharedApplicationServer.class)
+@ResourceLock(value = SharedApplicationServer.LOCK, mode = ResourceAccessMode.READ)
 @Execution(ExecutionMode.CONCURRENT)
 class NodeDeploysTest {
 
   @Test
-  void itRespondsOnItsPublishedPort(ApplicationSwarm swarm) throws IOException {
+  void itRespondsOnItsPublishedPort(ApplicationServer swarm) throws IOException {
     try (Site site = swarm.site(Application.NODE, "node")) {
       site.install();
       try (SteadyClient client = site.steadyClient("/")) {

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** Deploys behind an nginx that keeps its connections open, and of one that speaks only HTTPS. */
 @Tag("soak")
 @Timeout(900)
-@ExtendWith(SharedApplicationSwarm.class)
-@ResourceLock(value = SharedApplicationSwarm.LOCK, mode = ResourceAccessMode.READ)
+@ExtendWith(SharedApplicationServer.class)
+@ResourceLock(value = SharedApplicationServer.LOCK, mode = ResourceAccessMode.READ)
 @Execution(ExecutionMode.CONCURRENT)
 class ProxiedDeploysTest {
 
@@ -32,7 +32,7 @@ class ProxiedDeploysTest {
   }
 
   @Test
-  void pooledConnectionsReachTheNewVersionWhileItIsWatched(ApplicationSwarm swarm) throws IOException {
+  void pooledConnectionsReachTheNewVersionWhileItIsWatched(ApplicationServer swarm) throws IOException {
     try (Site site = swarm.site(Application.NODE, "pooled")) {
       site.override("services: {web: {ports: !reset []}}");
       addNginx(site, """
@@ -51,7 +51,7 @@ class ProxiedDeploysTest {
   }
 
   @Test
-  void httpsServerThatRespondsWorseIsRejected(ApplicationSwarm swarm) throws IOException {
+  void httpsServerThatRespondsWorseIsRejected(ApplicationServer swarm) throws IOException {
     try (Site site = swarm.site(Application.NODE, "secure")) {
       Path key = site.newFile("key");
       swarm.client().run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=secure.test", "-keyout",

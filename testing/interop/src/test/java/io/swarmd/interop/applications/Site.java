@@ -23,7 +23,7 @@ public final class Site implements AutoCloseable {
   private static final Path LOGS = Path.of("target/deploy-logs");
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-  private final ApplicationSwarm server;
+  private final ApplicationServer server;
   private final Application application;
   private final String stack;
   private final Path directory;
@@ -31,7 +31,7 @@ public final class Site implements AutoCloseable {
   private final List<Path> overrides = new ArrayList<>();
   private final List<String> origins = new ArrayList<>();
 
-  Site(ApplicationSwarm server, Application application, String stack, int port, Path directory) {
+  Site(ApplicationServer server, Application application, String stack, int port, Path directory) {
     this.server = server;
     this.application = application;
     this.stack = stack;

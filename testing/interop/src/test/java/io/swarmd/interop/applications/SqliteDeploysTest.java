@@ -24,13 +24,13 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** Deploys a site whose database is a file in its own volume. */
 @Tag("soak")
 @Timeout(900)
-@ExtendWith(SharedApplicationSwarm.class)
-@ResourceLock(value = SharedApplicationSwarm.LOCK, mode = ResourceAccessMode.READ)
+@ExtendWith(SharedApplicationServer.class)
+@ResourceLock(value = SharedApplicationServer.LOCK, mode = ResourceAccessMode.READ)
 @Execution(ExecutionMode.CONCURRENT)
 class SqliteDeploysTest {
 
   @Test
-  void twoVersionsNeverRunAtOnce(ApplicationSwarm swarm) throws IOException {
+  void twoVersionsNeverRunAtOnce(ApplicationServer swarm) throws IOException {
     try (Site site = swarm.site(Application.SQLITE, "guestbook")) {
       Instant began = Instant.now();
       Path events = site.newFile("events");

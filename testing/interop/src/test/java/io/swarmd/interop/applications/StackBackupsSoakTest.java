@@ -31,8 +31,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** Backs up real databases under writes with the default settings, restores them, and runs their own checks. */
 @Tag("soak")
 @Timeout(3600)
-@ExtendWith(SharedApplicationSwarm.class)
-@ResourceLock(value = SharedApplicationSwarm.LOCK, mode = ResourceAccessMode.READ)
+@ExtendWith(SharedApplicationServer.class)
+@ResourceLock(value = SharedApplicationServer.LOCK, mode = ResourceAccessMode.READ)
 @Execution(ExecutionMode.CONCURRENT)
 class StackBackupsSoakTest {
 
@@ -46,7 +46,7 @@ class StackBackupsSoakTest {
   private record Database(String service, String load, String count, String check) {}
 
   @BeforeAll
-  static void addTarget(ApplicationSwarm swarm, @TempDir Path directory) {
+  static void addTarget(ApplicationServer swarm, @TempDir Path directory) {
     Tools.need("restic");
     swarmctl = swarm.swarm().swarmctl();
     swarmctl.shows("backup", "target", "add", "attic", "node:" + swarmctl.shows("node", "ls", "-q") + ":" + directory);
@@ -131,7 +131,7 @@ class StackBackupsSoakTest {
 
   /** Checkpoints recycle the log, and tables come and go, while it is copied. */
   @Test
-  void largePostgresIsCopiedOnline(ApplicationSwarm swarm) throws IOException {
+  void largePostgresIsCopiedOnline(ApplicationServer swarm) throws IOException {
     try (Site site = swarm.site(Application.DJANGO, "large-notes")) {
       site.install();
       exec(site.service("db"), "pgbench -i -q -s 10 -U notes notes").orFail();
@@ -146,7 +146,7 @@ class StackBackupsSoakTest {
   }
 
   @Test
-  void postgresWithAStrictHealthCheck(ApplicationSwarm swarm) throws IOException {
+  void postgresWithAStrictHealthCheck(ApplicationServer swarm) throws IOException {
     try (Site site = swarm.site(Application.DJANGO, "saved-notes")) {
       site.override("services: {db: {healthcheck: {test: [CMD, pg_isready, -h, localhost, -t, '0'], interval: 2s, retries: 1, "
           + "start_period: 5m}}}");
@@ -161,7 +161,7 @@ class StackBackupsSoakTest {
   }
 
   @Test
-  void mariadbInAVolumeThatBindsADirectory(ApplicationSwarm swarm) throws IOException {
+  void mariadbInAVolumeThatBindsADirectory(ApplicationServer swarm) throws IOException {
     try (Site site = swarm.site(Application.WORDPRESS, "saved-blog")) {
       site.override("volumes: {db: {driver_opts: {type: none, o: bind, device: '%s'}}}".formatted(site.newDirectory("db")));
       site.install();
@@ -175,7 +175,7 @@ class StackBackupsSoakTest {
   }
 
   @Test
-  void sqliteInADirectory(ApplicationSwarm swarm) throws IOException {
+  void sqliteInADirectory(ApplicationServer swarm) throws IOException {
     try (Site site = swarm.site(Application.SQLITE, "saved-guestbook")) {
       Path directory = site.newDirectory("data");
       site.override("services: {web: {volumes: ['%s:/data']}}".formatted(directory));

@@ -17,15 +17,15 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** Deploys php-fpm, which speaks no HTTP and can only be judged through nginx. */
 @Tag("soak")
 @Timeout(900)
-@ExtendWith(SharedApplicationSwarm.class)
-@ResourceLock(value = SharedApplicationSwarm.LOCK, mode = ResourceAccessMode.READ)
+@ExtendWith(SharedApplicationServer.class)
+@ResourceLock(value = SharedApplicationServer.LOCK, mode = ResourceAccessMode.READ)
 @Execution(ExecutionMode.CONCURRENT)
 class WordPressDeploysTest {
 
   private static final Map<String, String> WRONG_PASSWORD = Map.of("RELEASE", "bad", "DB_PASSWORD", "wrong");
 
   @Test
-  void theOldVersionReturnsIfItsVolumeMakesItStopFirst(ApplicationSwarm swarm) throws IOException {
+  void theOldVersionReturnsIfItsVolumeMakesItStopFirst(ApplicationServer swarm) throws IOException {
     try (Site site = swarm.site(Application.WORDPRESS, "blog")) {
       site.install();
       assertThat(site.get("/").body()).contains("Hello world!");
@@ -41,7 +41,7 @@ class WordPressDeploysTest {
   }
 
   @Test
-  void goodVersionsOverlapIfTheyMayShareTheVolume(ApplicationSwarm swarm) throws IOException {
+  void goodVersionsOverlapIfTheyMayShareTheVolume(ApplicationServer swarm) throws IOException {
     try (Site site = swarm.site(Application.WORDPRESS, "busy-blog")) {
       site.addRoute();
       site.startFirst("wordpress");

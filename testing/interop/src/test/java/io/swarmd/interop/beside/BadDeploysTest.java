@@ -24,13 +24,13 @@ import org.junit.jupiter.api.Timeout;
 @Needs({Tools.ROOT, "dockerd", "haproxy", "curl"})
 class BadDeploysTest {
 
-  private RoutedSwarm swarm;
+  private RoutedServices swarm;
   private String route;
   private String port;
 
   @BeforeEach
   void start() throws IOException {
-    swarm = new RoutedSwarm(2);
+    swarm = new RoutedServices(2);
     route = "http://" + swarm.machines.ipv4(swarm.node(1).machine());
     port = route + ":8080";
     try (InputStream program = getClass().getResourceAsStream("versions.py")) {
@@ -47,7 +47,7 @@ class BadDeploysTest {
   void theOldVersionServesUntilTheNewOneWorks() throws IOException {
     deploy("first", 3000).orFail();
     awaitServing("first");
-    try (RoutedSwarm.Client quick = call("quick", "0.2"); RoutedSwarm.Client slow = call("slow", "2")) {
+    try (RoutedServices.Client quick = call("quick", "0.2"); RoutedServices.Client slow = call("slow", "2")) {
       deploy("slow-start", 4000).orFail();
       awaitServing("slow-start");
       assertRejected(deploy("crashing", 5000), "the configuration is invalid");
@@ -66,10 +66,10 @@ class BadDeploysTest {
 
     deploy("late-errors", 4000).orFail();
     awaitServing("late-errors");
-    try (RoutedSwarm.Client _ = call("broken", "0.1")) {
+    try (RoutedServices.Client _ = call("broken", "0.1")) {
       await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(history()).contains("shop.test/broken fails"));
     }
-    try (RoutedSwarm.Client _ = call("error", "0.1")) {
+    try (RoutedServices.Client _ = call("error", "0.1")) {
       awaitServing("slow-start");
     }
     assertThat(history()).contains("responds to shop.test/error with status 500, and the old one does not");
@@ -101,9 +101,9 @@ class BadDeploysTest {
     return swarm.swarm().swarmctl().run("stack", "deploy", "--wait", "--resolve-image=never", "-c", file.toString(), "shop");
   }
 
-  private RoutedSwarm.Client call(String path, String intervalSeconds) {
+  private RoutedServices.Client call(String path, String intervalSeconds) {
     Path log = swarm.file(path + ".log");
-    return new RoutedSwarm.Client(swarm.client.daemon(log, List.of("python3", swarm.file("versions.py").toString(), "call",
+    return new RoutedServices.Client(swarm.client.daemon(log, List.of("python3", swarm.file("versions.py").toString(), "call",
         intervalSeconds, route + "/" + path, port + "/" + path)), log);
   }
 

@@ -55,13 +55,13 @@ class NetworkPluginsSoakTest {
       socketserver.ThreadingUnixStreamServer('/run/docker/plugins/net.sock', Driver).serve_forever()
       """;
 
-  private PluginSwarm cluster;
+  private PluginRegistry cluster;
   private Swarmd manager;
 
   @Test
   void onlyLocalScopeIsAccepted() throws IOException {
     Machine.needPrograms();
-    try (PluginSwarm started = new PluginSwarm()) {
+    try (PluginRegistry started = new PluginRegistry()) {
       cluster = started;
       manager = cluster.manager();
       Path plugin = cluster.pluginWith("driver", "ip");

@@ -34,7 +34,7 @@ class PluginServicesSoakTest {
        "env": [{"name": "RCLONE_VERBOSE", "value": "0", "settable": ["value"]}, {"name": "HOME", "value": "/mnt/.home"}]}
       """;
 
-  private PluginSwarm cluster;
+  private PluginRegistry cluster;
   private Path data;
   private String first;
   private String second;
@@ -43,7 +43,7 @@ class PluginServicesSoakTest {
   @Test
   void aVolumePluginIsInstalledChangedAndRemoved() throws IOException {
     Machine.needPrograms();
-    try (PluginSwarm started = new PluginSwarm()) {
+    try (PluginRegistry started = new PluginRegistry()) {
       cluster = started;
       own = cluster.engines().subList(0, 2);
       data = Files.createDirectories(cluster.directory().resolve("data"));

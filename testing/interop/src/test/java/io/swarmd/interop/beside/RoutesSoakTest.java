@@ -1,6 +1,6 @@
 package io.swarmd.interop.beside;
 
-import static io.swarmd.interop.beside.RoutedSwarm.PROCESS;
+import static io.swarmd.interop.beside.RoutedServices.PROCESS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -13,7 +13,7 @@ import io.grpc.stub.ServerCalls;
 import io.swarmd.api.Task;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.interop.Swarm;
-import io.swarmd.interop.beside.RoutedSwarm.Client;
+import io.swarmd.interop.beside.RoutedServices.Client;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.Tools;
 import io.swarmd.testtools.engine.Daemon;
@@ -47,11 +47,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RoutesSoakTest {
 
   private static final String PROXY = "swarmd-door";
-  private static RoutedSwarm swarm;
+  private static RoutedServices swarm;
 
   @BeforeAll
   static void start() throws IOException {
-    swarm = new RoutedSwarm(3);
+    swarm = new RoutedServices(3);
     swarm.startCa();
     swarm.create("calm", "calm.test", PROCESS);
     swarm.awaitResponse("https://calm.test", "version=1");

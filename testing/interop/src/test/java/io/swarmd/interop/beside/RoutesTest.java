@@ -1,12 +1,12 @@
 package io.swarmd.interop.beside;
 
-import static io.swarmd.interop.beside.RoutedSwarm.CONTAINER;
+import static io.swarmd.interop.beside.RoutedServices.CONTAINER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
-import io.swarmd.interop.beside.RoutedSwarm.Client;
+import io.swarmd.interop.beside.RoutedServices.Client;
 import io.swarmd.testtools.Needs;
 import io.swarmd.testtools.Tools;
 import java.io.IOException;
@@ -26,11 +26,11 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class RoutesTest {
 
   private static final String SHOP = "shop.example.com";
-  private static RoutedSwarm swarm;
+  private static RoutedServices swarm;
 
   @BeforeAll
   static void start() throws IOException {
-    swarm = new RoutedSwarm(2);
+    swarm = new RoutedServices(2);
     swarm.startCa();
     swarm.docker("secret create people " + Files.writeString(swarm.file("people"), "\ufeffann:open sesame\r\n"));
     swarm.docker("secret create own " + swarm.certificate("first", "DNS:own.example.com"));

@@ -31,13 +31,13 @@ class SlowNodeSoakTest {
   private static final String IMAGE = "127.0.0.1:5000/app:1";
   private static final int MAX_DEPLOYS = 20;
 
-  private RoutedSwarm swarm;
+  private RoutedServices swarm;
   private Swarmd node;
   private String port;
 
   @BeforeEach
   void start() throws IOException {
-    swarm = new RoutedSwarm(2);
+    swarm = new RoutedServices(2);
     node = swarm.node(2);
     port = "http://" + swarm.machines.ipv4(node.machine()) + ":8080";
     swarm.docker("swarm update --dispatcher-heartbeat 30s");

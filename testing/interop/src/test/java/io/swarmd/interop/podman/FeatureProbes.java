@@ -29,24 +29,24 @@ final class FeatureProbes {
         while (my $caller = $server->accept) { print $caller "here\\n"; close $caller; }'
       """;
 
-  private final PodmanSwarm swarm;
+  private final PodmanNodes swarm;
   /** Whether it works on a node, by the row of the table. */
   private final Map<String, Predicate<String>> probes = new LinkedHashMap<>();
 
   /** Starts a task with secret, config, ports and network on each of the nodes. */
-  FeatureProbes(PodmanSwarm swarm, List<String> nodes) {
+  FeatureProbes(PodmanNodes swarm, List<String> nodes) {
     this.swarm = swarm;
     swarm.docker("network", "create", "--driver", "overlay", "--attachable", NETWORK);
     swarm.secretAndConfig("word", "page");
     for (int number = 0; number < nodes.size(); number++) {
-      swarm.createFrom(image(nodes.get(number)), ALL + nodes.get(number), SERVE, PodmanSwarm.on(nodes.get(number)),
+      swarm.createFrom(image(nodes.get(number)), ALL + nodes.get(number), SERVE, PodmanNodes.on(nodes.get(number)),
           "--secret", "word", "--config", "source=page,target=page", "--network", NETWORK,
           "--publish", "published=" + (ENTRY_PORT + number) + ",target=80",
           "--publish", "mode=host,published=" + (HOST_PORT + number) + ",target=80");
     }
     nodes.forEach(node -> swarm.swarm().awaitRunning(ALL + node, 1));
     probes.put("services from images", node -> runs(EngineImage.NAME, node, "sleep 1000"));
-    probes.put("`docker service logs`", node -> eventually(() -> swarm.node(PodmanSwarm.FOUND)
+    probes.put("`docker service logs`", node -> eventually(() -> swarm.node(PodmanNodes.FOUND)
         .docker("service", "logs", ALL + node).text().contains("begun")));
     probes.put("`swarmctl task exec`", node -> exec(node, "echo $((6 * 7))").text().strip().equals("42"));
     probes.put("secrets and configs", node ->
@@ -75,7 +75,7 @@ final class FeatureProbes {
 
   /** Tasks without an engine are commands of the machine. */
   private static String image(String node) {
-    return node.equals(PodmanSwarm.PLAIN) ? "host" : EngineImage.NAME;
+    return node.equals(PodmanNodes.PLAIN) ? "host" : EngineImage.NAME;
   }
 
   private interface Look {
@@ -110,7 +110,7 @@ final class FeatureProbes {
 
   /** Whether a task with these options runs, and does not fail or wait for another node. */
   private boolean runs(String image, String node, String line, String... options) {
-    List<String> all = new ArrayList<>(List.of(PodmanSwarm.on(node), "--restart-condition", "none"));
+    List<String> all = new ArrayList<>(List.of(PodmanNodes.on(node), "--restart-condition", "none"));
     all.addAll(List.of(options));
     swarm.createFrom(image, "tried", line, all.toArray(String[]::new));
     Task task = await("the task is decided").atMost(Swarm.PATIENCE).until(() -> swarm.swarm().tasks("tried").stream()

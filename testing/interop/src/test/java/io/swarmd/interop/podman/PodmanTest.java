@@ -1,10 +1,10 @@
 package io.swarmd.interop.podman;
 
-import static io.swarmd.interop.podman.PodmanSwarm.DOCKER;
-import static io.swarmd.interop.podman.PodmanSwarm.FOUND;
-import static io.swarmd.interop.podman.PodmanSwarm.LINKED;
-import static io.swarmd.interop.podman.PodmanSwarm.PLAIN;
-import static io.swarmd.interop.podman.PodmanSwarm.on;
+import static io.swarmd.interop.podman.PodmanNodes.DOCKER;
+import static io.swarmd.interop.podman.PodmanNodes.FOUND;
+import static io.swarmd.interop.podman.PodmanNodes.LINKED;
+import static io.swarmd.interop.podman.PodmanNodes.PLAIN;
+import static io.swarmd.interop.podman.PodmanNodes.on;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -51,11 +51,11 @@ class PodmanTest {
         while (my $caller = $server->accept) { print $caller $caller->peerhost, "\\n"; close $caller; }'
       """;
 
-  private static PodmanSwarm swarm;
+  private static PodmanNodes swarm;
 
   @BeforeAll
   static void start() throws IOException {
-    swarm = PodmanSwarm.start();
+    swarm = PodmanNodes.start();
   }
 
   @AfterAll
@@ -81,9 +81,9 @@ class PodmanTest {
   @Tag("soak")
   @Tag("automation-38")
   void volumeMovesFromPodmanToDockerAndBackWithItsOwners() {
-    List<String> way = List.of(PodmanSwarm.LINKED, PodmanSwarm.DOCKER, PodmanSwarm.LINKED, PodmanSwarm.FOUND);
+    List<String> way = List.of(PodmanNodes.LINKED, PodmanNodes.DOCKER, PodmanNodes.LINKED, PodmanNodes.FOUND);
     String list = "cd /work && stat -c '%N %u:%g %a %h %Y' * d/* && stat -c %u:%g . && cat h";
-    List<String> nodes = List.of(PodmanSwarm.FOUND, PodmanSwarm.LINKED, PodmanSwarm.DOCKER, PodmanSwarm.PLAIN);
+    List<String> nodes = List.of(PodmanNodes.FOUND, PodmanNodes.LINKED, PodmanNodes.DOCKER, PodmanNodes.PLAIN);
     try {
       nodes.stream().filter(node -> !node.equals(way.getFirst())).forEach(node -> availability(node, "pause"));
       swarm.create("moving", WAIT, "--label", "swarmd.sticky=move", "--mount", "type=volume,target=/work");
@@ -139,7 +139,7 @@ class PodmanTest {
             stop_grace_period: 0s
             volumes: ['./site:/site:ro']
             deploy: {mode: global, placement: {constraints: [node.hostname != %s]}}
-        """.formatted(EngineImage.NAME, PodmanSwarm.PLAIN));
+        """.formatted(EngineImage.NAME, PodmanNodes.PLAIN));
     Machine manager = swarm.node(FOUND).machine();
     String deploy = Checkout.ROOT.resolve("bin/swarmctl") + " -s " + swarm.node(FOUND).socket()
         + " stack deploy --resolve-image never --wait --timeout 50s blog";
@@ -147,7 +147,7 @@ class PodmanTest {
     for (String version : List.of("one", "two")) {
       assertThat(manager.run("bash", "-c", "cd $0; echo $1 > site/index.html; " + deploy + " 2>&1", project.toString(), version)
           .orFail()).contains("Uploading ./site: " + (version.equals("one") ? "2" : "1") + " of 2 files");
-      for (String node : List.of(FOUND, LINKED, PodmanSwarm.DOCKER)) {
+      for (String node : List.of(FOUND, LINKED, PodmanNodes.DOCKER)) {
         assertThat(swarm.in(node, "blog_web", "cat /site/index.html; stat -c %s /site/video").orFail()).as(node)
             .isEqualTo(version + "\n3000000");
       }

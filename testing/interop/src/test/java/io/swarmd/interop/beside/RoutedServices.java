@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * The manager m1 runs the proxy. Tasks are containers on m2, and processes on m1 and m3. The client runs Pebble as the CA, and a
  * DNS server that resolves every name to m2.
  */
-final class RoutedSwarm implements AutoCloseable {
+final class RoutedServices implements AutoCloseable {
 
   static final String CONTAINER = "--constraint node.hostname==m2";
   static final String PROCESS = "--constraint node.hostname==m3";
@@ -38,8 +38,8 @@ final class RoutedSwarm implements AutoCloseable {
   private final String site;
   private int logs;
 
-  RoutedSwarm(int count) throws IOException {
-    try (InputStream source = RoutedSwarm.class.getResourceAsStream("site.py")) {
+  RoutedServices(int count) throws IOException {
+    try (InputStream source = RoutedServices.class.getResourceAsStream("site.py")) {
       site = new String(source.readAllBytes(), StandardCharsets.UTF_8);
     }
     machines = MachineSwarm.builder().managers(1).workers(count - 1).flags("--live-restore")

@@ -6,13 +6,13 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Provides one {@link ApplicationSwarm} to all test classes. With the lock in read mode, they run concurrently. */
-public final class SharedApplicationSwarm extends SharedSwarmExtension {
+/** Provides one {@link ApplicationServer} to all test classes. With the lock in read mode, they run concurrently. */
+public final class SharedApplicationServer extends SharedSwarmExtension {
 
   public static final String LOCK = "the server with real applications";
 
-  public SharedApplicationSwarm() {
-    super(ApplicationSwarm.class);
+  public SharedApplicationServer() {
+    super(ApplicationServer.class);
   }
 
   @Override
@@ -23,7 +23,7 @@ public final class SharedApplicationSwarm extends SharedSwarmExtension {
 
   @Override
   protected Started start(Class<?> parameterType) throws IOException {
-    ApplicationSwarm swarm = new ApplicationSwarm();
+    ApplicationServer swarm = new ApplicationServer();
     return new Started(swarm, List.of(swarm));
   }
 }

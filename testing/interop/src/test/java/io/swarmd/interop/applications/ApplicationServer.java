@@ -12,12 +12,12 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** One server whose Engine has the images of the applications, and a machine for clients. Tests can share it concurrently. */
-public final class ApplicationSwarm implements AutoCloseable {
+public final class ApplicationServer implements AutoCloseable {
 
   private final AtomicInteger lastPort = new AtomicInteger(8080);
   private final MachineSwarm machines;
 
-  public ApplicationSwarm() throws IOException {
+  public ApplicationServer() throws IOException {
     machines = MachineSwarm.builder().managers(1).executor(TaskExecutor.containers()).start();
     try {
       ApplicationImages.loadInto(engine());

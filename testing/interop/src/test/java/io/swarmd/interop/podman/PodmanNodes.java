@@ -24,7 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * A swarm with different container engines: Podman on {@link #FOUND} and {@link #LINKED}, a Docker Engine on {@link #DOCKER}, and
  * none on {@link #PLAIN}. Only the Docker Engine is configured explicitly in {@code swarmd}.
  */
-final class PodmanSwarm implements AutoCloseable {
+final class PodmanNodes implements AutoCloseable {
 
   /** The manager. Podman listens only at its own address. */
   static final String FOUND = "m1";
@@ -41,14 +41,14 @@ final class PodmanSwarm implements AutoCloseable {
   private final Map<String, Engine> engines = new ConcurrentHashMap<>();
   private final MachineSwarm machines;
 
-  private PodmanSwarm() throws IOException {
+  private PodmanNodes() throws IOException {
     // A node that starts again keeps its tasks only if it is back within three periods.
     machines = MachineSwarm.builder().managers(1).workers(3).heartbeat("20s").executor(TaskExecutor.DETECTED)
         .setUp(this::prepare).start();
   }
 
-  static PodmanSwarm start() throws IOException {
-    return new PodmanSwarm();
+  static PodmanNodes start() throws IOException {
+    return new PodmanNodes();
   }
 
   private List<String> prepare(Machine machine, Path directory) {
@@ -85,7 +85,7 @@ final class PodmanSwarm implements AutoCloseable {
   }
 
   Swarmd node(String name) {
-    return machines.nodes().stream().filter(node -> node.machine().name().equals(name)).findFirst().orElseThrow();
+    return machines.node(name);
   }
 
   String address(String node) {

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** A manager, a worker and a stock Engine as a second worker, with Debian's docker-registry for their plugins. */
-final class PluginSwarm implements AutoCloseable {
+final class PluginRegistry implements AutoCloseable {
 
   private final MachineSwarm machines = MachineSwarm.builder().managers(1).workers(1)
       .executor(TaskExecutor.containers(SharedEngines.ALLOW_TEST_REGISTRY))
@@ -23,7 +23,7 @@ final class PluginSwarm implements AutoCloseable {
   private final String registry = machines.ipv4(machines.client()) + ":5000";
   private final Engine stock = machines.engine("stock");
 
-  PluginSwarm() throws IOException {
+  PluginRegistry() throws IOException {
     Path config = Files.writeString(directory().resolve("registry.yml"), """
         version: 0.1
         storage: {filesystem: {rootdirectory: %s}}
