@@ -164,6 +164,7 @@ class MixedNetworksTest {
    */
   private static void routeBetweenSubnets(String engine, String network) {
     String namespace = machines.engine(engine).namespaces().resolve("1-" + network.substring(0, 10)).toString();
-    machines.machine(engine).run("nsenter", "--net=" + namespace, "bash", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward").orFail();
+    machines.machine(engine).run("nsenter", "--net=" + namespace, "bash", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward")
+        .orFail();
   }
 }

@@ -198,7 +198,8 @@ class OneMachineFilesSoakTest {
 
   private void finishSlowStart(Side side) {
     eventually("the start period is over", () -> assertThat(machines.nodes()).anySatisfy(node -> assertThat(
-        machines.engineOf(node).docker("ps", "-q", "--filter", "health=unhealthy", "--filter", "name=" + side.name()).orFail()).isNotEmpty()));
+        machines.engineOf(node).docker("ps", "-q", "--filter", "health=unhealthy", "--filter", "name=" + side.name())
+            .orFail()).isNotEmpty()));
     if (side.equals(SWARM)) {
       eventually("the managers know", () -> assertThat(machines.swarm().tasks("swarm_slow"))
           .anyMatch(task -> TaskReason.of(task).is(ReasonCode.NOT_HEALTHY_YET)));
