@@ -41,14 +41,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Upgrades {@link FakeServers} that run the global service "agent". The manager has only calls that 0.5 has too. */
+/** Upgrades {@link FakeServers} that run the global service "agent". */
 @Timeout(60)
 class ClusterUpgradeTest {
 
   /** In the order of their upgrade. */
   private static final List<String> NODES = List.of("m1", "m2", "m3");
-  private static final String OLD = "0.5.1";
-  private static final String NEW = "0.7.1";
+  private static final String OLD = Release.PREVIOUS + ".1";
+  private static final String NEW = Release.CURRENT + ".1";
 
   @TempDir private Path directory;
   private final CommandLineFixture line = new CommandLineFixture(new Backups(), new NoAutolock());
@@ -109,7 +109,7 @@ class ClusterUpgradeTest {
       node.getSpecBuilder().setDesiredRole(NodeRole.MANAGER);
       node.getStatusBuilder().setState(NodeStatus.State.READY);
       node.getManagerStatusBuilder().setLeader(name.equals("m3")).setReachability(RaftMemberStatus.Reachability.REACHABLE);
-      node.getDescriptionBuilder().setHostname(name).setCanManage(true).setRelease(Release.FIFTH.number())
+      node.getDescriptionBuilder().setHostname(name).setCanManage(true).setRelease(Release.PREVIOUS.number())
           .setVersion(servers.version(name));
       line.control.nodes.add(node.build());
       line.control.tasks.addAll(tasksOn(name));
@@ -227,7 +227,7 @@ class ClusterUpgradeTest {
     brokenNode = "m1";
     assertStopsAt("m1");
     Files.move(directory.resolve("pre.backup"), directory.resolve("first.backup"));
-    brokenVersion = "0.7.2";
+    brokenVersion = Release.CURRENT + ".2";
     deb = servers.newPackage(brokenVersion);
     assertStopsAt("m1");
     assertThat(backups).isEqualTo(2);

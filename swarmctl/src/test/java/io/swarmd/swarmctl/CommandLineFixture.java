@@ -9,6 +9,8 @@ import io.grpc.Server;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.swarmd.swarmctl.command.CommandContext;
+import io.swarmd.swarmctl.connection.Destination;
+import io.swarmd.swarmctl.connection.DockerHost;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -23,12 +25,16 @@ import java.util.OptionalInt;
 /** Runs command lines in this process against a fake manager, on a clock that only moves when a command waits. */
 final class CommandLineFixture implements AutoCloseable {
 
+  static final String UNSUPPORTED =
+      "this manager does not support this operation: it is a Docker Engine, or its swarmd needs an upgrade";
+
   final FakeControl control = new FakeControl();
+  final FakeDeploys deploys = new FakeDeploys(control);
   final Map<String, String> environment = new HashMap<>();
   Instant now = Instant.parse("2026-11-21T03:12:00Z");
   private Duration passed = Duration.ZERO;
   OptionalInt terminalWidth = OptionalInt.empty();
-  String connectedTo;
+  volatile String connectedTo;
   /** The program's standard input. */
   String typed = "";
   String out;
@@ -36,10 +42,13 @@ final class CommandLineFixture implements AutoCloseable {
   private final Server server;
   private final ManagedChannel channel;
 
+  /** @param more each replaces the fake service of its name */
   CommandLineFixture(BindableService... more) {
     environment.put("DOCKER_HOST", "unix:///nonexistent/engine.sock"); // no test asks the machine's own Engine
     String name = InProcessServerBuilder.generateName();
     InProcessServerBuilder builder = InProcessServerBuilder.forName(name).directExecutor().addService(control);
+    deploys.isOnThisMachine = () -> Destination.api(connectedTo, environment::get).map(DockerHost::isUnix).orElse(true);
+    deploys.services().forEach(builder::addService);
     for (BindableService service : more) {
       builder.addService(service);
     }

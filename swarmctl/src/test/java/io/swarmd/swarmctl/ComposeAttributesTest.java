@@ -3,7 +3,6 @@ package io.swarmd.swarmctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.ContainerSpec;
-import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.Network;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
@@ -17,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,9 +39,7 @@ class ComposeAttributesTest {
 
   private Map<String, ServiceSpec> deploy(String text) throws IOException {
     line.shows("stack", "deploy", "-d", "--resolve-image", "never", "-c", file(text), "shop");
-    return line.control.changes.stream().filter(CreateServiceRequest.class::isInstance)
-        .map(change -> ((CreateServiceRequest) change).getSpec())
-        .collect(Collectors.toMap(spec -> spec.getAnnotations().getName(), spec -> spec));
+    return line.deploys.specs();
   }
 
   private ServiceSpec web(String attributes) throws IOException {

@@ -2,7 +2,7 @@ package io.swarmd.swarmctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarmd.api.CreateServiceRequest;
+import io.swarmd.api.v1.DeployStackRequest;
 import io.swarmd.testtools.Checkout;
 import io.swarmd.testtools.Needs;
 import java.io.IOException;
@@ -74,7 +74,7 @@ class DockerPluginTest {
   void dockerDeployIsSwarmctlStackDeploy() throws Exception {
     ProcessResult deployed = run("docker", "deploy", "-d", "-c", file, "shop");
     assertThat(deployed).isEqualTo(new ProcessResult(0, "Creating network shop_default\nCreating service shop_web\n", ""));
-    assertThat(manager.control.changes).hasAtLeastOneElementOfType(CreateServiceRequest.class);
+    assertThat(manager.control.changes).hasAtLeastOneElementOfType(DeployStackRequest.class);
 
     for (String[] wrong : new String[][] {{"deploy", "-c", file + "x", "shop"}, {"deploy", "--often", "shop"}, {"deploy"}}) {
       ProcessResult direct = run(Stream.concat(Stream.of(directory.resolve("swarmctl").toString(), "stack"), Arrays.stream(wrong))

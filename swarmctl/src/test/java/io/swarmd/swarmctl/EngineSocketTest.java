@@ -16,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,9 +52,7 @@ class EngineSocketTest {
     }
   }
 
-  /** Runs a command that must succeed, and returns its output. */
-  private String swarmctl(String... line) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private int run(ByteArrayOutputStream out, String... line) {
     ByteArrayOutputStream errors = new ByteArrayOutputStream();
     CommandContext session = new CommandContext(InputStream.nullInputStream(), new PrintStream(out, true, StandardCharsets.UTF_8),
         new PrintStream(errors, true, StandardCharsets.UTF_8),
@@ -64,6 +61,13 @@ class EngineSocketTest {
     int code = SwarmctlMain.program(session).run(Stream.concat(
         Stream.of("--socket", engine.controlSocket().toString()), Stream.of(line)).toArray(String[]::new));
     err = errors.toString(StandardCharsets.UTF_8);
+    return code;
+  }
+
+  /** Runs a command that must succeed, and returns its output. */
+  private String swarmctl(String... line) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    int code = run(out, line);
     assertThat(code).as(String.join(" ", line) + ": " + err).isZero();
     return out.toString(StandardCharsets.UTF_8);
   }
@@ -89,29 +93,20 @@ class EngineSocketTest {
         .contains("GREETING=hello");
     swarmctl("node", "update", "alpha", "--label", "zone=north");
     assertThat(engine.docker("node", "inspect", "-f", "{{.Spec.Labels}}", "self").orFail()).contains("zone:north");
+    assertThat(swarmctl("volume", "ls")).contains("Name");
+    swarmctl("node", "drain", "--wait", "alpha");
+    assertThat(engine.docker("node", "inspect", "-f", "{{.Spec.Availability}}", "self").orFail()).contains("drain");
     swarmctl("service", "rm", "web");
     assertThat(engine.docker("service", "ls", "-q").orFail()).isEmpty();
   }
 
   @Test
-  @Tag("compose-files-28")
-  void tasksAreReplacedWhenTheirSourceChanged() throws IOException {
-    Path file = folder.path().resolve("compose.yaml");
-    Files.writeString(file, "services: {web: {build: ., command: sleep 600}}\n");
-    Files.writeString(folder.path().resolve("Dockerfile"), "FROM " + EngineImage.NAME + "\nCOPY page /page\n");
-    Files.writeString(folder.path().resolve(".dockerignore"), "*\n!page\n");
-    Path page = Files.writeString(folder.path().resolve("page"), "one");
-    String[] deploy = {"stack", "deploy", "-c", file.toString(), "--wait", "shop"};
+  void aDeployIsLeftToDocker() throws IOException {
+    Path file = Files.writeString(folder.path().resolve("compose.yaml"), "services: {web: {image: " + EngineImage.NAME + "}}");
 
-    swarmctl(deploy);
-    List<String> first = engine.containers("shop_web");
-    assertThat(engine.in(first.getFirst(), "cat /page").orFail()).isEqualTo("one");
-    swarmctl(deploy);
-    assertThat(engine.containers("shop_web")).isEqualTo(first);
+    assertThat(run(new ByteArrayOutputStream(), "stack", "deploy", "-c", file.toString(), "shop")).isEqualTo(255);
 
-    Files.writeString(page, "two");
-    swarmctl(deploy);
-    assertThat(engine.in(engine.containers("shop_web").getFirst(), "cat /page").orFail()).isEqualTo("two");
-    swarmctl("stack", "rm", "shop");
+    assertThat(err).contains("use 'docker stack deploy'");
+    assertThat(engine.docker("service", "ls", "-q").orFail()).isEmpty();
   }
 }

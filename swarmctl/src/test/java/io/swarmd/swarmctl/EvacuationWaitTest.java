@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Node;
+import io.swarmd.api.v1.DrainNodesRequest;
+import io.swarmd.api.v1.DrainNodesResponse;
 import io.swarmd.api.v1.EvacuationProgress;
 import io.swarmd.api.v1.EvacuationRequest;
 import io.swarmd.api.v1.EvacuationsGrpc;
+import io.swarmd.api.v1.VolumeHomesGrpc;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Queue;
@@ -31,6 +34,12 @@ class EvacuationWaitTest {
         observer.onError(failures.remove().asRuntimeException());
       }
     }
+  }, new VolumeHomesGrpc.VolumeHomesImplBase() {
+    @Override
+    public void drainNodes(DrainNodesRequest request, StreamObserver<DrainNodesResponse> observer) {
+      observer.onNext(DrainNodesResponse.getDefaultInstance());
+      observer.onCompleted();
+    }
   });
 
   @BeforeEach
@@ -52,6 +61,17 @@ class EvacuationWaitTest {
 
     assertThat(line.shows("node", "drain", "m1", "--wait")).contains("m1 is drained.");
     assertThat(failures).isEmpty();
+  }
+
+  @Test
+  void aDockerManagerIsDrainedWithoutWaiting() {
+    try (CommandLineFixture docker = new CommandLineFixture()) {
+      docker.control.nodes.addAll(line.control.nodes);
+
+      assertThat(docker.shows("node", "drain", "m1", "--wait")).doesNotContain("is drained");
+      assertThat(docker.control.changes).singleElement().asString().contains("availability: DRAIN");
+      assertThat(docker.err).contains("cannot report when their replacements run");
+    }
   }
 
   @Test

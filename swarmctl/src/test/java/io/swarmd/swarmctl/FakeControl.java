@@ -87,7 +87,7 @@ final class FakeControl extends FakeDependencies {
   /** Runs at each request for tasks, for example to let time pass. */
   Runnable onListTasks = () -> {};
   Runnable onUpdateService = () -> {};
-  /** Empty, as from a leader of an earlier release. */
+  /** Empty, as from Docker's managers. */
   Optional<AdviseOnServiceResponse> advice = Optional.empty();
   /** Runs at each request for nodes. */
   Runnable onListNodes = () -> {};

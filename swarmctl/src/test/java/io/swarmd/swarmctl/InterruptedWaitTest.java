@@ -4,6 +4,7 @@ import static io.swarmd.testtools.Waits.TEST_SECONDS;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.api.v1.StackRevision;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,8 @@ class InterruptedWaitTest {
         "--socket", socket.toString(), "stack", "deploy", "--wait", "--resolve-image", "never", "-c", file.toString(), "shop");
     deploy.environment().put("DOCKER_HOST", "unix://" + directory.resolve("none"));
 
-    try (FakeManager _ = new FakeManager(socket)) {
+    try (FakeManager manager = new FakeManager(socket)) {
+      manager.deploys.state = StackRevision.State.APPLYING;
       Process process = deploy.redirectErrorStream(true).redirectOutput(output.toFile()).start();
       try {
         await().untilAsserted(() -> assertThat(output).content().contains("overall progress"));
@@ -35,7 +37,8 @@ class InterruptedWaitTest {
       }
 
       assertThat(process.waitFor()).isNotZero();
-      assertThat(output).content().endsWith("No longer waiting: stack shop is still being updated; see 'stack ps shop'\n");
+      assertThat(output).content()
+          .endsWith("No longer waiting: managers continue the deploy of stack shop; see 'stack history shop'\n");
     }
   }
 }

@@ -10,7 +10,6 @@ import io.swarmd.api.LogStream;
 import io.swarmd.api.LogSubscriptionOptions;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
-import io.swarmd.api.NodeRole;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
@@ -224,17 +223,5 @@ class LogCommandsTest {
     assertThat(logs.requests.getLast().getPast().getServiceNamesList()).containsExactly("gone", "web");
     assertThat(logs.requests.getLast().getSelector().getServiceIdsList()).containsExactly("service-1");
     line.fails("typo does not exist, and no node has matching saved logs", "stack", "logs", "--past", "typo");
-  }
-
-  @Test
-  void aLeaderOfAnEarlierReleaseIsNotAskedForPastLogs() {
-    Node.Builder leader = line.control.nodes.removeFirst().toBuilder();
-    leader.getDescriptionBuilder().setCanManage(true).setKnowsTeams(true);
-    leader.getManagerStatusBuilder().setLeader(true);
-    leader.getSpecBuilder().setDesiredRole(NodeRole.MANAGER);
-    line.control.nodes.add(leader.setRole(NodeRole.MANAGER).build());
-
-    line.fails("--past needs a newer swarmd on all managers: upgrade vm (0.3) first (if one no longer exists, remove it)",
-        "service", "logs", "--past", "web");
   }
 }

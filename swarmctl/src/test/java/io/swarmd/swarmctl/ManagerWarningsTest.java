@@ -2,17 +2,11 @@ package io.swarmd.swarmctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Node;
-import io.swarmd.api.v1.AdviseOnServiceRequest;
 import io.swarmd.api.v1.AdviseOnServiceResponse;
-import io.swarmd.api.v1.WaitingGrpc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -21,24 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Warnings about labels without effect, and about a service that no node can run. */
 class ManagerWarningsTest {
 
-  private final Adviser adviser = new Adviser();
-  private CommandLineFixture line = new CommandLineFixture(adviser);
-
-  private static final class Adviser extends WaitingGrpc.WaitingImplBase {
-    private final List<String> asked = new ArrayList<>();
-    private Status refusal = Status.OK;
-
-    @Override
-    public void adviseOnService(AdviseOnServiceRequest request, StreamObserver<AdviseOnServiceResponse> observer) {
-      asked.add(request.getServiceId());
-      if (!refusal.isOk()) {
-        observer.onError(refusal.asRuntimeException());
-        return;
-      }
-      observer.onNext(AdviseOnServiceResponse.newBuilder().addWarnings("no suitable node").build());
-      observer.onCompleted();
-    }
-  }
+  private final CommandLineFixture line = new CommandLineFixture();
 
   @AfterEach
   void close() {
@@ -46,42 +23,26 @@ class ManagerWarningsTest {
   }
 
   @Test
-  void warningFollowsTheId() {
-    assertThat(line.shows("service", "create", "-p", "80:80", "img")).isEqualTo("created-id\n");
-    assertThat(line.err).isEqualTo("Warning: no suitable node\n");
-    assertThat(adviser.asked).containsExactly("created-id");
-  }
-
-  @Test
-  void warningsOfTheResponseNeedNoSecondCall() {
+  void warningsOfTheResponseAreShown() {
     line.control.advice = Optional.of(AdviseOnServiceResponse.newBuilder().addWarnings("from the leader").build());
 
     line.shows("service", "create", "--name", "web", "-p", "80:80", "--label", "swarmd.stiky=true", "img");
     assertThat(line.err).isEqualTo("Warning: from the leader\n");
     line.shows("service", "update", "web", "--label-add", "a=b");
     assertThat(line.err).isEqualTo("Warning: from the leader\n");
-    assertThat(adviser.asked).isEmpty();
-  }
-
-  @Test
-  void labelsAreCheckedHereIfTheLeaderIsOlder() {
-    line.shows("service", "create", "-p", "80:80", "--label", "swarmd.stiky=true", "img");
-
-    assertThat(line.err.lines()).containsExactly(
-        "Warning: label swarmd.stiky is unknown and has no effect: did you mean swarmd.sticky?", "Warning: no suitable node");
   }
 
   @Test
   void labelsOfStacksAreChecked(@TempDir Path directory) throws IOException {
     Path file = Files.writeString(directory.resolve("compose.yaml"), """
         services:
-          db: {image: host, labels: {swarmd.sticky: "true"}}
+          db: {image: host}
         networks:
           default: {labels: {swarmd.relay: "true"}}
         """);
     line.shows("stack", "deploy", "-d", "--resolve-image", "never", "-c", file.toString(), "shop");
 
-    assertThat(line.err).contains("swarmd.sticky has no effect on a container", "swarmd.relay has no effect on a network");
+    assertThat(line.err).contains("swarmd.relay has no effect on a network");
   }
 
   @Test
@@ -100,18 +61,7 @@ class ManagerWarningsTest {
   }
 
   @Test
-  void unrestrictedServiceSendsNoRequest() {
-    line.shows("service", "create", "host", "sleep", "1");
-    assertThat(adviser.asked).isEmpty();
-  }
-
-  @Test
   void managerWithoutWarningsIsNoError() {
-    adviser.refusal = Status.RESOURCE_EXHAUSTED;
-    assertThat(line.shows("service", "create", "-p", "80:80", "img")).isEqualTo("created-id\n");
-    assertThat(line.err).isEmpty();
-    line.close();
-    line = new CommandLineFixture();
     assertThat(line.shows("service", "create", "-p", "80:80", "img")).isEqualTo("created-id\n");
     assertThat(line.err).isEmpty();
   }

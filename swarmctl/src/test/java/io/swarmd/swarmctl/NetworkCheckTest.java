@@ -208,15 +208,11 @@ class NetworkCheckTest {
     line.fails("network ID missing", "network", "check");
 
     nodeWithTasks("w1", 1);
-    played.rejections.put("m10", Status.INVALID_ARGUMENT.withDescription("the first message must say what to connect to"));
-    line.fails("this manager runs an earlier release of swarmd, which cannot test networks: upgrade it, or use another manager",
-        "network", "check", "back");
     try (CommandLineFixture stock = new CommandLineFixture()) {
       stock.control.networks.addAll(line.control.networks);
       stock.control.nodes.addAll(line.control.nodes);
       stock.control.tasks.addAll(line.control.tasks);
-      stock.fails(
-          "this manager does not support connections to tasks: it is a Docker Engine or runs an earlier release of swarmd",
+      stock.fails("nothing was tested in network back: from m1, w1: " + CommandLineFixture.UNSUPPORTED,
           "network", "check", "back");
     }
   }

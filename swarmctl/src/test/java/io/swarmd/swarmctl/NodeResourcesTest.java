@@ -88,8 +88,7 @@ class NodeResourcesTest {
   @Test
   void unsupportedManagerIsReported() {
     capacities.refusal = Status.UNIMPLEMENTED;
-    line.fails("this manager does not report free resources: leave out --resources", "node", "ls",
-        "--resources");
+    line.fails(CommandLineFixture.UNSUPPORTED, "node", "ls", "--resources");
     assertThat(line.shows("node", "inspect", "n1")).contains("host-n1");
     assertThat(line.err).isEmpty();
   }

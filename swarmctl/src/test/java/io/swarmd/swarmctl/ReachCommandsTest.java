@@ -111,9 +111,7 @@ class ReachCommandsTest {
   @Test
   void unsupportedManagerIsReported() {
     try (CommandLineFixture other = new CommandLineFixture()) {
-      other.fails("this manager does not support connections to tasks: it is a Docker Engine or runs an earlier release of "
-          + "swarmd", "task",
-          "exec", "web.1", "sh");
+      other.fails(CommandLineFixture.UNSUPPORTED, "task", "exec", "web.1", "sh");
     }
   }
 }

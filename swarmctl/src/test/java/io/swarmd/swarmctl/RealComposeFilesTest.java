@@ -3,9 +3,6 @@ package io.swarmd.swarmctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.ContainerSpec;
-import io.swarmd.api.CreateConfigRequest;
-import io.swarmd.api.CreateNetworkRequest;
-import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.Mount;
 import io.swarmd.api.ServiceSpec;
 import java.io.IOException;
@@ -42,8 +39,7 @@ class RealComposeFilesTest {
     line.shows(Stream.concat(
         Stream.of("stack", "deploy", "-d", "-c", directory.resolve("compose.yaml").toString(), "app"),
         Stream.of(flags)).toArray(String[]::new));
-    return line.control.changes.stream().filter(CreateServiceRequest.class::isInstance)
-        .map(change -> ((CreateServiceRequest) change).getSpec())
+    return line.deploys.specs().values().stream()
         .collect(Collectors.toMap(spec -> spec.getAnnotations().getName().replaceFirst("app_", ""), spec -> spec));
   }
 
@@ -173,8 +169,7 @@ class RealComposeFilesTest {
     assertThat(label(services.get("web"), "swarmd.host-ip")).isEqualTo("127.0.0.1:3000:3000");
     assertThat(container(services.get("web")).getArgsList()).containsExactly("bundle", "exec", "puma", "-C", "config/puma.rb");
     assertThat(container(services.get("web")).getEnvList()).containsExactly("HOST=example.com");
-    assertThat(line.control.changes).filteredOn(CreateNetworkRequest.class::isInstance)
-        .extracting(change -> ((CreateNetworkRequest) change).getSpec())
+    assertThat(line.deploys.last().getNetworksList())
         .extracting(network -> network.getAnnotations().getName() + " " + network.getInternal())
         .containsExactly("app_inside true", "app_outside false");
   }
@@ -255,8 +250,7 @@ class RealComposeFilesTest {
 
     assertThat(container(stats).getArgsList()).containsExactly("sh", "-c", "/entrypoint.sh db migrate && /entrypoint.sh run");
     assertThat(container(stats).getConfigs(0).getFile().getName()).isEqualTo("/etc/stats.conf");
-    assertThat(line.control.changes).filteredOn(CreateConfigRequest.class::isInstance)
-        .extracting(change -> ((CreateConfigRequest) change).getSpec().getData().toStringUtf8())
+    assertThat(line.deploys.last().getConfigsList()).extracting(config -> config.getData().toStringUtf8())
         .containsExactly("domain = example.com\nprice = $5\n");
   }
 }

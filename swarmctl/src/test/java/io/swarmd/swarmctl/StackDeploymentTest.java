@@ -3,27 +3,21 @@ package io.swarmd.swarmctl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.swarmd.api.Annotations;
-import io.swarmd.api.CreateConfigRequest;
-import io.swarmd.api.CreateNetworkRequest;
-import io.swarmd.api.CreateSecretRequest;
-import io.swarmd.api.CreateServiceRequest;
-import io.swarmd.api.CreateVolumeRequest;
 import io.swarmd.api.Mount;
 import io.swarmd.api.Network;
 import io.swarmd.api.NetworkSpec;
 import io.swarmd.api.Node;
-import io.swarmd.api.RemoveServiceRequest;
+import io.swarmd.api.NodeRole;
 import io.swarmd.api.RestartPolicy.RestartCondition;
-import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.api.UpdateSecretRequest;
-import io.swarmd.api.UpdateServiceRequest;
-import io.swarmd.api.Volume;
 import io.swarmd.api.VolumeSpec;
+import io.swarmd.api.v1.AccessGrpc;
+import io.swarmd.model.release.Release;
+import io.swarmd.model.service.ServiceOption;
+import io.swarmd.model.stack.DeploySpecs;
 import io.swarmd.swarmctl.task.PortText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,18 +50,25 @@ class StackDeploymentTest {
     return Files.writeString(directory.resolve("compose.yaml"), "services:\n" + services.indent(2)).toString();
   }
 
-  private <T extends Message> List<T> changes(Class<T> kind) {
-    return line.control.changes.stream().filter(kind::isInstance).map(kind::cast).toList();
-  }
-
   private Map<String, ServiceSpec> created() {
-    return changes(CreateServiceRequest.class).stream().map(CreateServiceRequest::getSpec)
-        .collect(Collectors.toMap(spec -> spec.getAnnotations().getName(), spec -> spec));
+    return line.deploys.specs();
   }
 
   private ServiceSpec deployed(String service) throws IOException {
     line.shows("stack", "deploy", "-d", "-c", file(service), "shop");
     return created().get("shop_web");
+  }
+
+  /** These labels replace no task. */
+  private static ServiceSpec withoutComposeDefaults(ServiceSpec spec) {
+    return spec.toBuilder().setAnnotations(spec.getAnnotations().toBuilder().removeLabels(ServiceOption.WAIT_FOR_HEALTH.label())
+        .removeLabels(ServiceOption.MAY_COMPLETE.label())).build();
+  }
+
+  /** The ids that the recorded specs have. */
+  private static ServiceSpec withCreatedIds(ServiceSpec spec) {
+    return DeploySpecs.withIds(spec, name -> name.equals("outside") ? "outside-id" : "created-id", _ -> "created-id",
+        _ -> "created-id");
   }
 
   private void network(String name) {
@@ -99,14 +100,37 @@ class StackDeploymentTest {
     for (String service : List.of("failing", "glob", "job", "min", "web")) {
       ServiceSpec.Builder byDocker = ServiceSpec.newBuilder();
       JsonFormat.parser().merge(Files.readString(BY_DOCKER.resolve(service + ".json")), byDocker);
-      assertThat(created().get("shop_" + service)).isEqualTo(byDocker.build());
+      assertThat(withoutComposeDefaults(withCreatedIds(created().get("shop_" + service)))).isEqualTo(byDocker.build());
     }
-    NetworkSpec back = changes(CreateNetworkRequest.class).getFirst().getSpec();
+    NetworkSpec back = line.deploys.last().getNetworks(0);
     assertThat(back.getAnnotations().getLabelsMap()).containsExactly(Map.entry("com.docker.stack.namespace", "shop"));
     assertThat(back.getDriverConfig().getName()).isEqualTo("overlay");
     assertThat(back.getIpam().getConfigs(0).getSubnet()).isEqualTo("10.77.0.0/24");
-    assertThat(changes(CreateSecretRequest.class).getFirst().getSpec().getData().toStringUtf8()).isEqualTo("secret\n");
-    assertThat(changes(CreateConfigRequest.class).getFirst().getSpec().getTemplating().getName()).isEqualTo("golang");
+    assertThat(line.deploys.last().getSecrets(0).getData().toStringUtf8()).isEqualTo("secret\n");
+    assertThat(line.deploys.last().getConfigs(0).getTemplating().getName()).isEqualTo("golang");
+  }
+
+  @Test
+  void refusedWhileAManagerRunsThePreviousRelease() throws IOException {
+    Node.Builder manager = Node.newBuilder().setRole(NodeRole.MANAGER);
+    manager.getDescriptionBuilder().setHostname("m1").setCanManage(true).setRelease(Release.PREVIOUS.number());
+    line.control.nodes.add(manager.build());
+
+    assertThat(line.run("stack", "deploy", "-d", "-c", file("web: {image: nginx}"), "shop")).isEqualTo(255);
+    assertThat(line.err).contains("finish the upgrade of m1 (" + Release.PREVIOUS + ")");
+    assertThat(line.control.changes).isEmpty();
+
+    line.control.nodes.set(0, manager.setRole(NodeRole.WORKER).build());
+    assertThat(deployed("web: {image: nginx}")).as("an older worker does not matter").isNotNull();
+  }
+
+  @Test
+  void refusedByADockerManager() throws IOException {
+    try (CommandLineFixture docker = new CommandLineFixture(new AccessGrpc.AccessImplBase() {})) {
+      assertThat(docker.run("stack", "deploy", "-d", "-c", file("web: {image: nginx}"), "shop")).isEqualTo(255);
+      assertThat(docker.err).contains("use 'docker stack deploy'");
+      assertThat(docker.control.changes).isEmpty();
+    }
   }
 
   @Test
@@ -120,9 +144,8 @@ class StackDeploymentTest {
 
     assertThat(line.shows("stack", "deploy", "-d", "--resolve-image=changed", "-c", file("web: {image: nginx}"), "shop"))
         .contains("Service shop_web is up to date (id: web-id)\n");
-    assertThat(changes(UpdateServiceRequest.class).getLast().getSpec()).isEqualTo(stored.build());
     line.shows("stack", "deploy", "-d", "-c", file("web: {image: httpd}"), "shop");
-    assertThat(changes(UpdateServiceRequest.class).getLast().getSpec().getTask().getContainer().getImage())
+    assertThat(created().get("shop_web").getTask().getContainer().getImage())
         .isEqualTo("httpd:latest");
   }
 
@@ -135,22 +158,8 @@ class StackDeploymentTest {
     line.shows("stack", "deploy", "-d", "-c", file, "shop");
     assertThat(created().get("shop_web").getTask().getContainer().hasPullOptions()).isFalse();
     line.shows("stack", "deploy", "-d", "-c", file, "--with-registry-auth", "shop");
-    assertThat(changes(UpdateServiceRequest.class).getLast().getSpec().getTask().getContainer().getPullOptions()
+    assertThat(created().get("shop_web").getTask().getContainer().getPullOptions()
         .getRegistryAuth()).isNotEmpty();
-  }
-
-  @Test
-  void existingSecretsGetCurrentData() throws IOException {
-    Secret.Builder secret = Secret.newBuilder().setId("old-id");
-    secret.getSpecBuilder().getAnnotationsBuilder().setName("shop_key");
-    line.control.secrets.add(secret.build());
-    Files.writeString(directory.resolve("key"), "new");
-    String file = Files.writeString(directory.resolve("compose.yaml"),
-        "services: {web: {image: nginx, secrets: [key]}}\nsecrets: {key: {file: key}}\n").toString();
-
-    line.shows("stack", "deploy", "-d", "-c", file, "shop");
-    assertThat(changes(UpdateSecretRequest.class).getFirst().getSpec().getData().toStringUtf8()).isEqualTo("new");
-    assertThat(created().get("shop_web").getTask().getContainer().getSecrets(0).getSecretId()).isEqualTo("new-id");
   }
 
   @Test
@@ -163,11 +172,10 @@ class StackDeploymentTest {
         .putLabels("com.docker.stack.namespace", "shop");
     line.control.services.add(other.build());
     deployed("web: {image: nginx}");
-    assertThat(changes(RemoveServiceRequest.class)).isEmpty();
+    assertThat(line.deploys.last().getApply().getPrune()).isFalse();
 
-    line.shows("stack", "deploy", "-d", "-c", file("web: {image: nginx}"), "--prune", "shop");
-    assertThat(changes(RemoveServiceRequest.class))
-        .containsExactly(RemoveServiceRequest.newBuilder().setServiceId("old-id").build());
+    assertThat(line.shows("stack", "deploy", "-c", file("web: {image: nginx}"), "--prune", "--dry-run", "shop"))
+        .isEqualTo("Would remove service shop_old\n");
   }
 
   @ParameterizedTest
@@ -244,7 +252,7 @@ class StackDeploymentTest {
         networks: {meet.jitsi: {ipam: {config: [subnet: 172.20.0.0/24]}}}
         """);
 
-    Annotations network = changes(CreateNetworkRequest.class).getFirst().getSpec().getAnnotations();
+    Annotations network = line.deploys.last().getNetworks(0).getAnnotations();
     assertThat(network.getName()).isEqualTo("shop_meet-jitsi");
     assertThat(network.getLabelsMap()).containsEntry("swarmd.reserved-addresses", "172.20.0.2");
     assertThat(labels("swarmd.addresses")).isEqualTo(Map.of("shop_web", "172.20.0.2"));
@@ -260,20 +268,6 @@ class StackDeploymentTest {
         + "--driver overlay --name far",
         "stack", "deploy", "-d", "-c", file, "shop");
     assertThat(line.control.changes).isEmpty();
-  }
-
-  @Test
-  @Tag("compose-files-29")
-  void warnsOfLocalDirectoriesWithMultipleNodes() throws IOException {
-    line.control.nodes.add(Node.newBuilder().setId("one").build());
-    deployed("web: {image: nginx, volumes: ['./site:/site', '/etc/hosts:/h']}");
-    assertThat(line.err).isEmpty();
-
-    line.control.nodes.add(Node.newBuilder().setId("two").build());
-    String file = file("web: {image: nginx, volumes: ['./site:/site', '/etc/hosts:/h']}");
-    line.shows("stack", "deploy", "-d", "-c", file, "--resolve-image", "never", "shop");
-    assertThat(line.err).isEqualTo("Warning: shop_web mounts " + directory.resolve("site")
-        + " from the node that runs the task: each node has its own data there\n");
   }
 
   @Test
@@ -331,9 +325,9 @@ class StackDeploymentTest {
       "{shm_size: 1g, deploy: {labels: {swarmd.shm-size: 2g}}} | swarmd.shm-size | 2g"})
   void attributesWithoutApiFieldBecomeLabels(String attribute, String label, String value) throws IOException {
     String more = attribute.startsWith("{") ? attribute.substring(1, attribute.length() - 1) : attribute;
-    Map<String, String> labels = deployed("web: {image: nginx, " + more + "}").getAnnotations().getLabelsMap();
+    ServiceSpec web = withoutComposeDefaults(deployed("web: {image: nginx, " + more + "}"));
 
-    assertThat(labels).containsEntry(label, value).hasSize(3);
+    assertThat(web.getAnnotations().getLabelsMap()).containsEntry(label, value).hasSize(3);
   }
 
   @Test
@@ -402,7 +396,7 @@ class StackDeploymentTest {
 
     assertThat(web.getTask().getNetworksList()).isEmpty();
     assertThat(web.getAnnotations().getLabelsMap()).containsEntry("swarmd.network-mode", "none");
-    assertThat(changes(CreateNetworkRequest.class)).isEmpty();
+    assertThat(line.deploys.last().getNetworksList()).isEmpty();
   }
 
   @Test
@@ -429,7 +423,7 @@ class StackDeploymentTest {
 
     assertThat(line.err).isEqualTo("Warning: " + file + ":4: networks.own.driver is bridge, which connects the containers of one "
         + "machine only: the stack gets an overlay network; write overlay, or leave it out\n");
-    assertThat(changes(CreateNetworkRequest.class).getFirst().getSpec().getDriverConfig().getName()).isEqualTo("overlay");
+    assertThat(line.deploys.last().getNetworks(0).getDriverConfig().getName()).isEqualTo("overlay");
   }
 
   private String clusterVolume(String spec) throws IOException {
@@ -467,13 +461,10 @@ class StackDeploymentTest {
          "accessMode": {"scope": "MULTI_NODE", "sharing": "ONE_WRITER", "mount": {"fsType": "ext4", "mountFlags": ["noatime"]}},
          "secrets": [{"key": "password", "secret": "shop_key"}], "capacityRange": {"requiredBytes": "1073741824"},
          "AccessibilityRequirements": {"requisite": [{"segments": {"zone": "a"}}]}}""", wanted);
-    assertThat(changes(CreateVolumeRequest.class).getFirst().getSpec()).isEqualTo(wanted.build());
+    assertThat(line.deploys.last().getVolumes(0)).isEqualTo(wanted.build());
     assertThat(created().get("shop_web").getTask().getContainer().getMountsList())
         .extracting(Mount::getType, Mount::getSource, Mount::getTarget)
         .containsExactly(tuple(Mount.Type.CLUSTER, "shop_data", "/data"), tuple(Mount.Type.CLUSTER, "group:g", "/g"));
-
-    line.control.volumes.add(Volume.newBuilder().setSpec(wanted).build());
-    assertThat(line.shows("stack", "deploy", "-d", "-c", file, "shop")).doesNotContain("volume");
   }
 
   @ParameterizedTest

@@ -4,24 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
-import io.grpc.stub.StreamObserver;
-import io.swarmd.api.Config;
-import io.swarmd.api.ConfigReference;
+import io.swarmd.api.ConfigSpec;
 import io.swarmd.api.ContainerSpec;
-import io.swarmd.api.CreateConfigRequest;
-import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.FileTarget;
 import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.api.UpdateConfigRequest;
-import io.swarmd.api.UpdateServiceRequest;
-import io.swarmd.api.v1.AccessGrpc;
-import io.swarmd.api.v1.GetRightsRequest;
-import io.swarmd.api.v1.GetRightsResponse;
 import io.swarmd.api.v1.PackedFile;
 import io.swarmd.api.v1.PackedFolder;
 import io.swarmd.model.files.PackedFiles;
@@ -50,14 +40,7 @@ class StackFilesTest {
 
   private static final String[] FROM_A_LAPTOP = {"-H", "tcp://manager.test:2376"};
 
-  private final GetRightsResponse.Builder rights = GetRightsResponse.newBuilder().setAdmin(true);
-  private final CommandLineFixture line = new CommandLineFixture(new AccessGrpc.AccessImplBase() {
-    @Override
-    public void getRights(GetRightsRequest request, StreamObserver<GetRightsResponse> observer) {
-      observer.onNext(rights.build());
-      observer.onCompleted();
-    }
-  });
+  private final CommandLineFixture line = new CommandLineFixture();
   @TempDir private Path directory;
 
   @BeforeEach
@@ -93,16 +76,6 @@ class StackFilesTest {
   private ServiceSpec deploy(String services, String... flags) throws IOException {
     line.control.changes.clear();
     line.shows(command(services, flags));
-    line.control.services.clear();
-    for (Message change : line.control.changes) {
-      switch (change) {
-        case CreateServiceRequest created -> keep(created.getSpec());
-        case UpdateServiceRequest updated -> keep(updated.getSpec());
-        case CreateConfigRequest created ->
-            line.control.configs.add(Config.newBuilder().setId("created-id").setSpec(created.getSpec()).build());
-        default -> { }
-      }
-    }
     return spec("shop_web");
   }
 
@@ -118,8 +91,8 @@ class StackFilesTest {
     return spec.getTask().getContainer();
   }
 
-  private <T extends Message> List<T> changes(Class<T> kind) {
-    return line.control.changes.stream().filter(kind::isInstance).map(kind::cast).toList();
+  private List<ConfigSpec> sentConfigs() {
+    return line.deploys.last().getConfigsList();
   }
 
   private void assertRejected(String problem, String services, String... flags) throws IOException {
@@ -142,9 +115,8 @@ class StackFilesTest {
     assertThat(container(web).getConfigs(0).getConfigName()).matches("shop_mount\\.run\\.sh\\.[0-9a-f]{8}");
     assertThat(container(web).getConfigs(0).getFile())
         .isEqualTo(FileTarget.newBuilder().setName("/run.sh").setUid("0").setGid("0").setMode(0755).build());
-    assertThat(changes(CreateConfigRequest.class).getFirst().getSpec().getData().toStringUtf8()).isEqualTo("echo");
-    assertThat(web.getAnnotations().getLabelsMap().keySet()).as("stock Engines run it")
-        .noneMatch(key -> key.startsWith("swarmd"));
+    assertThat(sentConfigs().getFirst().getData().toStringUtf8()).isEqualTo("echo");
+    assertThat(web.getAnnotations().getLabelsMap()).as("stock Engines run it").doesNotContainKey("swarmd.unpack");
     assertThat(line.err).isEmpty();
   }
 
@@ -158,17 +130,19 @@ class StackFilesTest {
 
     assertThat(first.getAnnotations().getLabelsMap()).containsEntry("swarmd.unpack", "/conf,/empty");
     assertThat(container(spec("shop_other")).getConfigsList()).isEqualTo(container(first).getConfigsList());
-    assertThat(changes(CreateConfigRequest.class)).hasSize(2);
-    PackedFolder conf = PackedFiles.unpack(changes(CreateConfigRequest.class).getFirst().getSpec().getData()).getFolder();
+    assertThat(sentConfigs()).hasSize(2);
+    PackedFolder conf = PackedFiles.unpack(sentConfigs().getFirst().getData()).getFolder();
     assertThat(conf.getFiles(0).getLink()).isEqualTo("sub/run.sh");
     assertThat(conf.getFiles(1).getFolder().getFiles(0)).isEqualTo(
         PackedFile.newBuilder().setName("run.sh").setMode(0755).setContent(ByteString.copyFromUtf8("echo")).build());
 
+    List<ConfigSpec> sentFirst = sentConfigs();
     Files.setLastModifiedTime(script, FileTime.fromMillis(0));
-    assertThat(container(deploy(services)).getConfigsList()).isEqualTo(container(first).getConfigsList());
+    deploy(services);
+    assertThat(sentConfigs()).isEqualTo(sentFirst);
     Files.writeString(script, "echo 2");
-    assertThat(container(deploy(services)).getConfigsList()).extracting(ConfigReference::getConfigId)
-        .containsExactly("new-id", "created-id");
+    deploy(services);
+    assertThat(sentConfigs()).extracting(sentFirst::contains).containsExactly(false, true);
   }
 
   @Test
@@ -177,7 +151,7 @@ class StackFilesTest {
     write("tls/key", "rw-------", "hush");
     ServiceSpec web = deploy(web("./tls:/tls:ro", "./tls/key:/key:ro"));
 
-    assertThat(changes(CreateConfigRequest.class)).isEmpty();
+    assertThat(sentConfigs()).isEmpty();
     assertThat(container(web).getSecretsList()).extracting(secret -> secret.getFile().getName()).containsExactly("/tls", "/key");
     assertThat(container(web).getSecrets(1).getFile().getMode()).isEqualTo(0600);
     assertThat(container(web).getSecrets(1).getFile().getUid()).isEqualTo(Files.getAttribute(directory, "unix:uid").toString());
@@ -211,7 +185,7 @@ class StackFilesTest {
     String services = web("./data/sub:/srv:ro") + "\napp: {image: app, volumes: ['./data:/data']}";
 
     assertThat(container(deploy(services)).getMounts(0).getSource()).isEqualTo(directory + "/data/sub");
-    assertThat(changes(CreateConfigRequest.class)).isEmpty();
+    assertThat(sentConfigs()).isEmpty();
 
     line.control.services.clear();
     Mount mount = container(deploy(services, FROM_A_LAPTOP)).getMounts(0);
@@ -233,7 +207,7 @@ class StackFilesTest {
     assertThat(line.err).doesNotContain("./data");
     Files.writeString(file, "2");
     assertThat(deploy(web("./data:/data"))).as("also when typed on a node").isEqualTo(first);
-    assertThat(changes(UpdateConfigRequest.class)).isEmpty();
+    assertThat(line.deploys.last().getUsedSeedsList()).containsExactly(container(first).getConfigs(0).getConfigName());
     assertThat(line.err).contains("is the volume " + mount.getSource() + ", which does not receive changes to ./data");
   }
 
@@ -257,21 +231,19 @@ class StackFilesTest {
   }
 
   @Test
-  void aDirectoryStaysABindWhileAManagerIsOfAnEarlierRelease() throws IOException {
+  void aDirectoryStaysABindIfNoNodeCanUnpackIt() throws IOException {
     write("conf/a", "rw-r--r--", "a");
-    Node.Builder manager = Node.newBuilder().setRole(NodeRole.MANAGER);
-    manager.getDescriptionBuilder().setHostname("m1").setCanManage(true).setKnowsTeams(true);
-    line.control.nodes.add(manager.build());
+    line.control.nodes.add(Node.newBuilder().setId("engine").build());
     ContainerSpec web = container(deploy(web("./conf:/conf:ro", "./conf/a:/a:ro")));
 
     assertThat(web.getMountsList()).extracting(Mount::getTarget).containsExactly("/conf");
-    assertThat(line.err).contains("does not upload it: that needs a newer swarmd on all managers: upgrade m1");
+    assertThat(line.err).contains("does not upload it: no node has both swarmd and a Docker Engine");
   }
 
   @Test
   void aTeamMountsOnlyThePathsThatItIsAllowed() throws IOException {
     write("nginx.conf", "rw-r--r--", "events {}");
-    rights.setAdmin(false).addTeamsBuilder().getAllowBuilder().addMounts(directory + "/allowed");
+    line.deploys.rights.setAdmin(false).addTeamsBuilder().getAllowBuilder().addMounts(directory + "/allowed");
     ContainerSpec web = container(deploy(web("./nginx.conf:/etc/nginx.conf", "./data:/data", "./allowed:/allowed")));
 
     assertThat(web.getConfigsList()).extracting(config -> config.getFile().getName()).containsExactly("/etc/nginx.conf");

@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpContext;
 import com.sun.net.httpserver.HttpServer;
-import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.Node;
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.swarmctl.connection.DockerContext;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -82,18 +80,12 @@ class StackImagesTest {
     return Files.writeString(directory.resolve("compose.yaml"), "services:\n  web:\n" + service.indent(4)).toString();
   }
 
-  /** Returns the spec that the manager got, and keeps it there. */
+  /** Returns the spec that the manager got. */
   private ServiceSpec deploy(String file, String... flags) {
     List<String> typed = new ArrayList<>(List.of("stack", "deploy", "-d", "-c", file, "shop"));
     typed.addAll(List.of(flags));
     line.shows(typed.toArray(String[]::new));
-    ServiceSpec spec = switch (line.control.changes.getLast()) {
-      case CreateServiceRequest created -> created.getSpec();
-      case UpdateServiceRequest updated -> updated.getSpec();
-      default -> throw new AssertionError(line.control.changes);
-    };
-    line.control.services.set(0, line.control.services.getFirst().toBuilder().setSpec(spec).build());
-    return spec;
+    return line.deploys.specs().get("shop_web");
   }
 
   private static String image(ServiceSpec spec) {

@@ -2,20 +2,17 @@ package io.swarmd.swarmctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Status;
 import io.swarmd.api.JobStatus;
-import io.swarmd.api.Meta;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.Version;
+import io.swarmd.model.stack.DeployRequests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** In which order a deploy stores services on managers before 0.6, what it leaves alone, and how the waiting for it ends. */
+/** In which order a deploy sends services, what it leaves alone, and how the waiting for an unchanged stack ends. */
 class StackOrderTest {
 
   private static final String MIGRATED = """
@@ -56,11 +53,6 @@ class StackOrderTest {
     line.control.changes.clear();
   }
 
-  private List<UpdateServiceRequest> updates() {
-    return line.control.changes.stream().filter(UpdateServiceRequest.class::isInstance).map(UpdateServiceRequest.class::cast)
-        .toList();
-  }
-
   private void task(String service, TaskState desired, TaskState state, String error) {
     Task.Builder task = Task.newBuilder().setId("t" + line.control.tasks.size()).setServiceId(service).setSlot(1)
         .setDesiredState(desired).setWaitsForOthers(error.startsWith("waits for"));
@@ -78,44 +70,21 @@ class StackOrderTest {
   }
 
   @Test
-  void eachServiceIsStoredAfterThoseThatItWaitsFor() throws IOException {
+  void eachServiceIsSentAfterThoseThatItWaitsFor() throws IOException {
     String services = MIGRATED + "a: {image: host, deploy: {labels: {swarmd.depends-on: 'app,z'}}}\nz: {image: host}";
-    deployed(services);
-    line.shows(command(services.replace("image: host", "image: host, user: ann")));
+    line.shows(command(services));
 
-    assertThat(updates()).extracting(UpdateServiceRequest::getServiceId).containsExactly("migrate", "app", "z", "a");
-    assertThat(updates()).as("managers say which tasks no node can run").allMatch(UpdateServiceRequest::getCheckCluster);
-  }
-
-  @Test
-  void anUnchangedServiceIsStoredIfAChangedOneWaitsForIt() throws IOException {
-    String services = "app: {image: host, user: ann, depends_on: [db]}\ndb: {image: host}\nother: {image: host}";
-    deployed(services);
-    line.shows(command(services.replace("ann", "bob")));
-
-    assertThat(updates()).filteredOn(update -> !update.getSkipUnchanged()).extracting(UpdateServiceRequest::getServiceId)
-        .containsExactly("db", "app", "other");
-  }
-
-  @Test
-  void anUpdateIsRepeatedIfManagersWroteMeanwhile() throws IOException {
-    deployed("web: {image: host}");
-    line.control.refusal = Status.UNKNOWN.withDescription("update out of sequence");
-    line.control.refused = request ->
-        request instanceof UpdateServiceRequest update && update.getServiceVersion().getIndex() != 7;
-    line.control.onUpdateService = () -> line.control.services.replaceAll(service ->
-        service.toBuilder().setMeta(Meta.newBuilder().setVersion(Version.newBuilder().setIndex(7))).build());
-
-    line.shows(command("web: {image: host}"));
-    assertThat(updates()).hasSize(1);
+    assertThat(DeployRequests.specs(line.deploys.last())).extracting(spec -> spec.getAnnotations().getName())
+        .containsExactly("shop_migrate", "shop_app", "shop_z", "shop_a");
   }
 
   @Test
   void pruneLeavesAServiceWhoseProfileIsOff() throws IOException {
     deployed("web: {image: host}\nmain.db: {image: host, profiles: [db]}\nold: {image: host}", "--profile", "db");
 
-    assertThat(line.shows(command("web: {image: host}\nmain.db: {image: host, profiles: [db]}", "--prune")).lines())
-        .filteredOn(printed -> printed.startsWith("Removing")).containsExactly("Removing service shop_old");
+    line.shows(command("web: {image: host}\nmain.db: {image: host, profiles: [db]}", "--prune"));
+
+    assertThat(DeployRequests.pruned(line.deploys.last(), line.control.services)).containsExactly("shop_old");
   }
 
   @Test
@@ -132,8 +101,7 @@ class StackOrderTest {
     deployed("migrate: {image: host}");
     String services = MIGRATED.replace("app: {", "app: {profiles: [app], ");
 
-    line.shows(command(services));
-    assertThat(updates().getFirst().getSpec()).isEqualTo(line.control.services.getFirst().getSpec());
+    assertThat(line.shows(command(services))).contains("Service shop_migrate is up to date");
     assertThat(line.run(command(services, "--profile", "app"))).as("it would be restarted for ever").isEqualTo(255);
     line.shows(command(services.replace("migrate: {image", "migrate: {restart: 'no', image"), "--profile", "app"));
   }

@@ -2,36 +2,44 @@ package io.swarmd.swarmctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import io.grpc.stub.StreamObserver;
-import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.api.UpdateServiceRequest;
-import io.swarmd.api.v1.CreateHomesRequest;
 import io.swarmd.api.v1.CreateHomesResponse;
-import io.swarmd.api.v1.DescribeImageRequest;
-import io.swarmd.api.v1.DescribeImageResponse;
+import io.swarmd.api.v1.DeployStackRequest;
+import io.swarmd.api.v1.DeployStackResponse;
 import io.swarmd.api.v1.HomeGroup;
-import io.swarmd.api.v1.ImagesGrpc;
+import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.api.v1.ListLocalVolumesRequest;
 import io.swarmd.api.v1.ListLocalVolumesResponse;
 import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.api.v1.LocalVolumesGrpc;
+import io.swarmd.api.v1.PlanDrainRequest;
+import io.swarmd.api.v1.PlanDrainResponse;
+import io.swarmd.api.v1.PlanMountsResponse;
 import io.swarmd.api.v1.VolumeCopy;
-import io.swarmd.api.v1.VolumeHomesGrpc;
+import io.swarmd.model.mount.DeclaredVolumes;
+import io.swarmd.model.mount.MountPlan;
+import io.swarmd.model.stack.DeployRequests;
+import io.swarmd.model.stack.StackHomes;
 import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.storage.DrainPlan;
+import io.swarmd.model.storage.HomePlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,39 +52,55 @@ class StackVolumesTest {
   private final ListLocalVolumesResponse.Builder answer = ListLocalVolumesResponse.newBuilder().setNodeId("m1");
   private final List<HomeGroup> made = new ArrayList<>();
   private final Map<String, List<String>> declared = new TreeMap<>();
-  private final CommandLineFixture line = new CommandLineFixture(new Lists(), new Changes(), new Images());
+  private final CommandLineFixture line = new CommandLineFixture(new Lists());
   @TempDir private Path directory;
 
   private final class Lists extends LocalVolumesGrpc.LocalVolumesImplBase {
     @Override
     public void listLocalVolumes(ListLocalVolumesRequest request, StreamObserver<ListLocalVolumesResponse> observer) {
-      ListLocalVolumesResponse.Builder response = answer.clone();
-      (request.getNamesCount() == 0 ? List.copyOf(volumes.keySet()) : request.getNamesList())
-          .forEach(name -> response.addVolumes(volume(name)));
-      observer.onNext(response.build());
-      observer.onCompleted();
+      line.control.answer(observer, list(request));
+    }
+
+    @Override
+    public void planDrain(PlanDrainRequest request, StreamObserver<PlanDrainResponse> observer) {
+      List<LocalVolume> all = list(ListLocalVolumesRequest.getDefaultInstance()).getVolumesList();
+      line.control.answer(observer, new DrainPlan(line.control.nodes.getLast(), all, _ -> Sticky.OFF).evacuation(false));
     }
   }
 
-  private final class Changes extends VolumeHomesGrpc.VolumeHomesImplBase {
-    @Override
-    public void createHomes(CreateHomesRequest request, StreamObserver<CreateHomesResponse> observer) {
-      made.addAll(request.getGroupsList());
-      observer.onNext(CreateHomesResponse.getDefaultInstance());
-      observer.onCompleted();
-    }
+  private ListLocalVolumesResponse list(ListLocalVolumesRequest request) {
+    ListLocalVolumesResponse.Builder response = answer.clone();
+    (request.getNamesCount() == 0 ? List.copyOf(volumes.keySet()) : request.getNamesList())
+        .forEach(name -> response.addVolumes(volume(name)));
+    return response.build();
   }
 
-  private final class Images extends ImagesGrpc.ImagesImplBase {
-    @Override
-    public void describe(DescribeImageRequest request, StreamObserver<DescribeImageResponse> observer) {
-      DescribeImageResponse.Builder found = DescribeImageResponse.newBuilder();
-      if (declared.containsKey(request.getReference())) {
-        found.addImagesBuilder().addAllVolumes(declared.get(request.getReference()));
-      }
-      observer.onNext(found.build());
-      observer.onCompleted();
+  /** Runs the managers' rules for mounts and homes on the volumes of the test. */
+  private List<ServiceSpec> plan(DeployStackRequest request, DeployStackResponse.Builder response) {
+    Map<String, Service> stored = Maps.uniqueIndex(line.control.services, old -> old.getSpec().getAnnotations().getName());
+    PlanMountsResponse mounts = MountPlan.response(
+        DeployRequests.specs(request).stream().map(spec -> planMounts(spec, stored)).toList(), answer.getNoHomes().isEmpty());
+    List<ServiceSpec> specs = DeployRequests.withMounts(DeployRequests.specs(request), mounts);
+    StackHomes homes = StackHomes.plan(request, specs, stored.values(), query ->
+        HomePlan.of(query.toBuilder().clearHostDirectories().build(), stored, line.control.nodes, ask -> list(ask.build())));
+    response.addAllWarnings(mounts.getWarningsList()).addAllWarnings(homes.warnings(line.control.nodes.size()));
+    if (homes.plan().getErrorsCount() > 0) {
+      response.setOutcome(DeployStackResponse.Outcome.REJECTED).addAllErrors(homes.plan().getErrorsList());
+    } else {
+      made.addAll(homes.toCreate().getGroupsList());
+      response.addAllHomes(homes.keptLines(CreateHomesResponse.getDefaultInstance()));
     }
+    return specs;
+  }
+
+  private MountPlan planMounts(ServiceSpec spec, Map<String, Service> stored) {
+    List<String> homes = volumes.values().stream().filter(LocalVolume.Builder::getHasHome).map(LocalVolume.Builder::getName)
+        .toList();
+    DeclaredVolumes ofImage = Optional.ofNullable(declared.get(spec.getTask().getContainer().getImage()))
+        .map(paths -> DeclaredVolumes.of(List.of(ImageDescription.newBuilder().addAllVolumes(paths).build()), List.of()))
+        .orElse(DeclaredVolumes.NOT_QUERIED);
+    return new MountPlan(spec, Optional.ofNullable(stored.get(spec.getAnnotations().getName())).map(Service::getSpec), homes,
+        ofImage);
   }
 
   @BeforeEach
@@ -86,6 +110,7 @@ class StackVolumesTest {
       node.getDescriptionBuilder().setHostname(name);
       line.control.nodes.add(node.build());
     }
+    line.deploys.rules = this::plan;
     line.environment.put("SWARM_SOCKET", directory.toString());
   }
 
@@ -123,17 +148,15 @@ class StackVolumesTest {
   }
 
   private ServiceSpec created() {
-    return line.control.changes.stream().filter(CreateServiceRequest.class::isInstance).map(CreateServiceRequest.class::cast)
-        .findFirst().orElseThrow().getSpec();
+    return line.control.services.getFirst().getSpec();
   }
 
   /** Runs the service on w1, as created by an earlier release. */
   private void runs(String service) throws IOException {
-    answer.setNoHomes("m2 is older");
+    answer.setNoHomes("homes are not available");
     assertThat(deploy(service)).isZero();
     answer.clearNoHomes();
-    line.control.services.clear();
-    line.control.services.add(Service.newBuilder().setId("db-id").setSpec(created()).build());
+    line.control.services.replaceAll(stored -> stored.toBuilder().setId("db-id").build());
     volume("shop_data").addUsersBuilder().setServiceId("db-id").setServiceName("shop_db").addNodeIds("w1");
   }
 
@@ -210,6 +233,20 @@ class StackVolumesTest {
   }
 
   @Test
+  @Tag("compose-files-29")
+  void warnsOfADirectoryWithoutAHomeOnSeveralNodes() throws IOException {
+    String service = "web: {image: nginx, volumes: ['./site:/site', '/etc/hosts:/h']}";
+    answer.setNoHomes("homes are not available");
+    assertThat(deploy(service)).isZero();
+    assertThat(line.err).isEqualTo("Warning: shop_web mounts " + directory.resolve("site")
+        + " from the node that runs the task: each node has its own data there\n");
+
+    line.control.nodes.removeLast();
+    assertThat(deploy(service)).isZero();
+    assertThat(line.err).isEmpty();
+  }
+
+  @Test
   void dataIsNotLeftBehindUnnoticed() throws IOException {
     runs("db: {image: db, volumes: ['/old/rows:/data']}");
     home("shop:/old/rows", "w1");
@@ -240,8 +277,7 @@ class StackVolumesTest {
     assertThat(made).isEmpty();
     assertThat(deploy(service, "--keep-data")).isZero();
     assertThat(made).containsExactly(HomeGroup.newBuilder().addNames("shop_data").setNodeId("w1").build());
-    assertThat(line.control.changes).filteredOn(UpdateServiceRequest.class::isInstance)
-        .allMatch(update -> ((UpdateServiceRequest) update).getSpec().getTask().equals(before.getTask()));
+    assertThat(created().getTask()).isEqualTo(before.getTask());
   }
 
   @Test
@@ -310,8 +346,7 @@ class StackVolumesTest {
   }
 
   private List<Mount> updatedMounts() {
-    return line.control.changes.stream().filter(UpdateServiceRequest.class::isInstance).map(UpdateServiceRequest.class::cast)
-        .findFirst().orElseThrow().getSpec().getTask().getContainer().getMountsList();
+    return created().getTask().getContainer().getMountsList();
   }
 
   @Test
@@ -321,8 +356,6 @@ class StackVolumesTest {
     List<Mount> mounts = created().getTask().getContainer().getMountsList();
     assertThat(mounts).extracting(Mount::getTarget).containsExactly("/data");
     assertThat(made).singleElement().extracting(group -> group.getNames(0)).asString().startsWith("shop_db.1.data.");
-    line.control.services.clear();
-    line.control.services.add(Service.newBuilder().setId("db-id").setSpec(created()).build());
 
     assertThat(deploy("db: {image: db, user: a}")).isZero();
     assertThat(updatedMounts()).isEqualTo(mounts);

@@ -61,7 +61,7 @@ class StartUpCache {
     assumeTrue(built != null, "the package step of the build makes the start-up cache");
     Path jar = Path.of(built);
     Path socket = directory.resolve("m.sock");
-    try (FakeManager manager = new FakeManager(socket, FakeDeploys::services); FakeGateway gateway = new FakeGateway(directory)) {
+    try (FakeManager manager = new FakeManager(socket); FakeGateway gateway = new FakeGateway(directory)) {
       fill(manager.control);
       // The first request to a manager may be so slow that the program would take it for one that requires TLS.
       ControlGrpc.newBlockingStub(SocketConnection.connect(socket.toString())).listNodes(ListNodesRequest.getDefaultInstance());
@@ -74,7 +74,7 @@ class StartUpCache {
       assertThat(start.resolve("swarmctl.log")).as("deploys train all of their steps").content()
           .containsSubsequence("Creating service shop_app", "converged", "shop_app is up to date", "converged");
       if (System.getProperty("program.java") != null) { // only packaging needs the list, for the client archive
-        manager.control.services.removeIf(service -> !service.getId().equals("s")); // created ones share an id
+        manager.control.services.removeIf(service -> !service.getId().equals("s")); // the run creates them again
         assertThat(PROGRAM.startListingRun(jar, TrainingRun.class.getName(), lines, gateway.environment()).waitFor()).isZero();
       }
     }
@@ -135,7 +135,7 @@ class StartUpCache {
     control.services.add(service.build());
     control.tasks.add(Task.newBuilder().setId("t").setNodeId("n").setServiceId("s").setSpec(service.getSpec().getTask())
         .build());
-    Task.Builder deployed = Task.newBuilder().setId("u").setNodeId("n").setServiceId("created-id").setSlot(1);
+    Task.Builder deployed = Task.newBuilder().setId("u").setNodeId("n").setServiceId("shop_app").setSlot(1);
     deployed.setDesiredState(TaskState.RUNNING).getStatusBuilder().setState(TaskState.RUNNING)
         .setTimestamp(Timestamp.newBuilder().setSeconds(1)).getContainerBuilder().setContainerId("c");
     control.tasks.add(deployed.build());

@@ -179,11 +179,11 @@ class TopCommandsTest {
   }
 
   @Test
-  void mistakesAndOldManagersGetAClearLine() {
+  void mistakesAndDockerManagersGetAClearLine() {
     line.fails("service wbe not found: did you mean web?", "service", "top", "wbe");
     line.fails("top takes one node, or none for all", "node", "top", "n1", "n2");
     refusal = Status.UNIMPLEMENTED;
-    line.fails("no usage data: this manager or the leader runs an earlier release or is a Docker Engine", "node", "top");
+    line.fails(CommandLineFixture.UNSUPPORTED, "node", "top");
   }
 
   @Test

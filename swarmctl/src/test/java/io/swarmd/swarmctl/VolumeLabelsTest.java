@@ -2,28 +2,24 @@ package io.swarmd.swarmctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.stub.StreamObserver;
-import io.swarmd.api.v1.AccessGrpc;
-import io.swarmd.api.v1.TestDeploymentRequest;
-import io.swarmd.api.v1.TestDeploymentResponse;
+import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.DeployStackRequest;
+import io.swarmd.api.v1.DeployStackResponse;
 import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.stack.DeployRequests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class VolumeLabelsTest {
 
-  private static final class Managers extends AccessGrpc.AccessImplBase {
-    @Override
-    public void testDeployment(TestDeploymentRequest request, StreamObserver<TestDeploymentResponse> observer) {
-      TestDeploymentResponse.Builder answer = TestDeploymentResponse.newBuilder();
-      request.getServicesList().forEach(spec -> answer.addObjectsBuilder().setKind("service")
-          .setName(spec.getAnnotations().getName()).setRefusal(BackupLabels.validate(spec).orElse("")));
-      observer.onNext(answer.build());
-      observer.onCompleted();
-    }
+  private static List<ServiceSpec> validate(DeployStackRequest request, DeployStackResponse.Builder response) {
+    DeployRequests.specs(request).forEach(spec -> response.setOutcome(DeployStackResponse.Outcome.REJECTED).addObjectsBuilder()
+        .setKind("service").setName(spec.getAnnotations().getName()).setRefusal(BackupLabels.validate(spec).orElse("")));
+    return List.of();
   }
 
   @Test
@@ -36,7 +32,8 @@ class VolumeLabelsTest {
           data:
             labels: {swarmd.backup: every night}
         """);
-    try (CommandLineFixture line = new CommandLineFixture(new Managers())) {
+    try (CommandLineFixture line = new CommandLineFixture()) {
+      line.deploys.rules = VolumeLabelsTest::validate;
       assertThat(line.run("stack", "deploy", "-d", "-c", file.toString(), "shop")).isEqualTo(255);
       assertThat(line.err).containsOnlyOnce("is rejected")
           .contains("compose.yaml:6: volumes.data.labels is rejected: volume shop_data: label swarmd.backup: ");

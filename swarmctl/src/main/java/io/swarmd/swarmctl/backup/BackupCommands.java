@@ -17,7 +17,6 @@ import io.swarmd.api.v1.RemoveBackupTargetRequest;
 import io.swarmd.api.v1.SetBackupPolicyRequest;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.TargetSecrets;
-import io.swarmd.model.feature.Need;
 import io.swarmd.model.text.PastedText;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
@@ -28,7 +27,6 @@ import io.swarmd.swarmctl.command.Output;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.listing.Listing;
 import io.swarmd.swarmctl.lookup.Lookup;
-import io.swarmd.swarmctl.service.LeaderRelease;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
@@ -78,8 +76,7 @@ public final class BackupCommands {
   }
 
   private static List<ListedTarget> targets(Invocation in) {
-    return LeaderRelease.call(in, Need.BACKUPS,
-        () -> in.backupTargets().listBackupTargets(ListBackupTargetsRequest.getDefaultInstance())).getTargetsList();
+    return in.backupTargets().listBackupTargets(ListBackupTargetsRequest.getDefaultInstance()).getTargetsList();
   }
 
   private static void add(Invocation in) {
@@ -103,12 +100,6 @@ public final class BackupCommands {
     });
     // Fails early if no manager responds, before there is a password to save.
     boolean hasOthers = !targets(in).isEmpty();
-    if (readOnly) {
-      LeaderRelease.check(in, Need.READ_ONLY_TARGET);
-    }
-    if (in.on(ALL.name())) {
-      LeaderRelease.check(in, Need.STACK_BACKUPS);
-    }
     boolean created;
     try {
       created = in.backupTargets().addBackupTarget(AddBackupTargetRequest.newBuilder().setTarget(target).build()).getCreated();

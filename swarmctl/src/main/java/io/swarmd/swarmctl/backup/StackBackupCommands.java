@@ -9,7 +9,6 @@ import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.BackupPolicies;
 import io.swarmd.model.backup.RestoreTests;
-import io.swarmd.model.feature.Need;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
@@ -21,7 +20,6 @@ import io.swarmd.swarmctl.command.Output;
 import io.swarmd.swarmctl.command.Retry;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.listing.Listing;
-import io.swarmd.swarmctl.service.LeaderRelease;
 import io.swarmd.swarmctl.volume.VolumeRunWatch;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,7 +88,7 @@ public final class StackBackupCommands {
   }
 
   private static List<DataProtection> set(Invocation in, SetBackupPolicyRequest.Builder request) {
-    return LeaderRelease.call(in, Need.STACK_BACKUPS, () -> in.stackBackups().setBackupPolicy(request.build())).getDataList()
+    return in.stackBackups().setBackupPolicy(request.build()).getDataList()
         .stream().filter(data -> !data.getIsImage()).toList();
   }
 
@@ -112,8 +110,7 @@ public final class StackBackupCommands {
   }
 
   private static List<DataProtection> data(Invocation in) {
-    return LeaderRelease.call(in, Need.STACK_BACKUPS,
-        () -> in.stackBackups().listStackData(ListStackDataRequest.newBuilder().setStack(stack(in)).build())).getDataList();
+    return in.stackBackups().listStackData(ListStackDataRequest.newBuilder().setStack(stack(in)).build()).getDataList();
   }
 
   public static Command backup() {
@@ -157,7 +154,7 @@ public final class StackBackupCommands {
   /** Returns the failures. */
   private static List<String> awaitAll(Invocation in, Function<BackUpStackRequest, BackUpStackResponse> start, Watch watch) {
     BackUpStackRequest request = BackUpStackRequest.newBuilder().setStack(stack(in)).setTarget(in.text(TARGET.name())).build();
-    BackUpStackResponse begun = LeaderRelease.call(in, Need.STACK_BACKUPS, () -> start.apply(request));
+    BackUpStackResponse begun = start.apply(request);
     in.warn(begun.getWarningsList());
     List<String> failures = new ArrayList<>();
     try (InterruptNotice _ = new InterruptNotice(in, "No longer waiting: managers continue; see 'swarmctl volume ls'")) {

@@ -1,8 +1,6 @@
 package io.swarmd.swarmctl.cluster;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Cluster;
 import io.swarmd.api.ClusterSpec;
 import io.swarmd.api.Driver;
@@ -116,9 +114,6 @@ public final class ClusterCommands {
         receive(in, in.backup().takeBackup(request), file);
       } catch (IOException refused) {
         throw new CommandException("cannot write " + target + ": " + AtomicFile.reason(refused));
-      } catch (StatusRuntimeException failed) {
-        throw failed.getStatus().getCode() == Status.Code.UNIMPLEMENTED
-            ? new CommandException("this manager cannot take backups: it does not run swarmd") : failed;
       }
     }
 

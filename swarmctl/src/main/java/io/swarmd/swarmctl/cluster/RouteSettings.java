@@ -4,11 +4,9 @@ import com.google.protobuf.ByteString;
 import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.api.v1.UpdateDoorSettingsRequest;
 import io.swarmd.model.certificate.CertificateText;
-import io.swarmd.model.feature.Need;
 import io.swarmd.model.text.PastedText;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
-import io.swarmd.swarmctl.service.LeaderRelease;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -52,11 +50,9 @@ final class RouteSettings {
     if (!word(in, CA).isEmpty()) {
       settings.setAcmeCaBytes(certificates(in, CA));
     }
-    // An older leader would only say that it does not know the field.
-    LeaderRelease.check(in, Need.of(settings.build()));
-    var _ = LeaderRelease.call(in, Need.of(settings.build()), () -> in.routes()
+    var _ = in.routes()
         .updateDoorSettings(UpdateDoorSettingsRequest.newBuilder().setSettings(settings).addAllFields(fields)
-            .build()));
+            .build());
   }
 
   /** Reads the file that the flag names. */

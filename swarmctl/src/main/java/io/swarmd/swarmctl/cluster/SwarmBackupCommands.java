@@ -10,7 +10,6 @@ import io.swarmd.api.v1.RequestSwarmBackupRequest;
 import io.swarmd.api.v1.SwarmBackupState;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.TargetSecrets;
-import io.swarmd.model.feature.Need;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.CommandException;
@@ -20,7 +19,6 @@ import io.swarmd.swarmctl.command.Output;
 import io.swarmd.swarmctl.command.Retry;
 import io.swarmd.swarmctl.listing.Listing;
 import io.swarmd.swarmctl.lookup.Lookup;
-import io.swarmd.swarmctl.service.LeaderRelease;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -53,8 +51,7 @@ final class SwarmBackupCommands {
   }
 
   private static SwarmBackupState state(Invocation in) {
-    return LeaderRelease.call(in, Need.SWARM_BACKUPS,
-        () -> in.swarmBackups().listSwarmBackups(ListSwarmBackupsRequest.getDefaultInstance()));
+    return in.swarmBackups().listSwarmBackups(ListSwarmBackupsRequest.getDefaultInstance());
   }
 
   private static void show(Invocation in) {
@@ -78,8 +75,7 @@ final class SwarmBackupCommands {
 
   /** The request is stored, so a new leader resumes it. */
   private static SwarmBackupState backUpNow(Invocation in) {
-    SwarmBackupState state = LeaderRelease.call(in, Need.SWARM_BACKUPS,
-        () -> in.swarmBackups().requestSwarmBackup(RequestSwarmBackupRequest.getDefaultInstance()));
+    SwarmBackupState state = in.swarmBackups().requestSwarmBackup(RequestSwarmBackupRequest.getDefaultInstance());
     long wanted = state.getRequests();
     while (state.getPlacesCount() == 0 || state.getPlacesList().stream().anyMatch(place -> place.getRequests() < wanted)) {
       in.sleep(POLL_INTERVAL);
@@ -89,8 +85,7 @@ final class SwarmBackupCommands {
   }
 
   private static void showKeys(Invocation in) {
-    BackupKeys keys = LeaderRelease.call(in, Need.SWARM_BACKUPS,
-        () -> in.swarmBackups().getBackupKeys(GetBackupKeysRequest.getDefaultInstance()));
+    BackupKeys keys = in.swarmBackups().getBackupKeys(GetBackupKeysRequest.getDefaultInstance());
     List<BackupTarget> targets = keys.getTargetsList().stream()
         .filter(target -> in.arguments().isEmpty() || target.getName().equals(in.argument())).toList();
     if (targets.isEmpty() && !in.arguments().isEmpty()) {

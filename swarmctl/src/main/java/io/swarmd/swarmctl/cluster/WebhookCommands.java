@@ -6,7 +6,6 @@ import io.swarmd.api.v1.SetWebhookRequest;
 import io.swarmd.api.v1.TestWebhookRequest;
 import io.swarmd.api.v1.WebhookSettings;
 import io.swarmd.api.v1.WebhookState;
-import io.swarmd.model.feature.Need;
 import io.swarmd.model.problem.Webhook;
 import io.swarmd.model.text.PastedText;
 import io.swarmd.model.text.SavedText;
@@ -18,7 +17,6 @@ import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Group;
 import io.swarmd.swarmctl.command.Invocation;
-import io.swarmd.swarmctl.service.LeaderRelease;
 import io.swarmd.swarmctl.text.Columns;
 import java.io.Console;
 import java.io.IOException;
@@ -83,16 +81,15 @@ public final class WebhookCommands {
   }
 
   private static void store(Invocation in, WebhookSettings settings) {
-    var _ = LeaderRelease.call(in, Need.WEBHOOK, () ->
-        in.problems().setWebhook(SetWebhookRequest.newBuilder().setSettings(settings).build()));
+    var _ = in.problems().setWebhook(SetWebhookRequest.newBuilder().setSettings(settings).build());
   }
 
   private static GetWebhookResponse get(Invocation in) {
-    return LeaderRelease.call(in, Need.WEBHOOK, () -> in.problems().getWebhook(GetWebhookRequest.getDefaultInstance()));
+    return in.problems().getWebhook(GetWebhookRequest.getDefaultInstance());
   }
 
   private static void test(Invocation in) {
-    var _ = LeaderRelease.call(in, Need.WEBHOOK, () -> in.problems().testWebhook(TestWebhookRequest.getDefaultInstance()));
+    var _ = in.problems().testWebhook(TestWebhookRequest.getDefaultInstance());
     in.out().println("The receiver accepted the message.");
   }
 

@@ -30,9 +30,8 @@ public final class FailureReason {
     if (code == Status.Code.UNAVAILABLE && startsWithAny(description, "io exception", "Network closed", "Channel shutdown")) {
       return "the manager closed the connection: it may be stopping, see its log; or this is not a control socket";
     }
-    if (code == Status.Code.UNIMPLEMENTED && startsWithAny(description, "Method not found", "unknown service",
-        "unknown method")) {
-      return "this manager does not support this operation: it runs an earlier release or is a Docker Engine";
+    if (code == Status.Code.UNIMPLEMENTED && startsWithAny(description, "Method ", "unknown service", "unknown method")) {
+      return "this manager does not support this operation: it is a Docker Engine, or its swarmd needs an upgrade";
     }
     String advice = ADVICE.get(description);
     return advice != null ? description + ": " + advice : !description.isEmpty() ? description : "the manager gave no reason ("

@@ -132,7 +132,6 @@ public final class Invocation {
     return isOnManager.get();
   }
 
-  /** Managers of earlier releases do not have this service. */
   public ManagerNodeGrpc.ManagerNodeBlockingV2Stub managerNode() {
     return ManagerNodeGrpc.newBlockingV2Stub(connect());
   }
@@ -205,12 +204,12 @@ public final class Invocation {
     return ImagesGrpc.newBlockingStub(connect()).withMaxInboundMessageSize(Integer.MAX_VALUE);
   }
 
-  /** Lists the volumes of all nodes; managers of earlier releases do not have this service. */
+  /** Lists the volumes of all nodes. */
   public LocalVolumesGrpc.LocalVolumesBlockingStub localVolumes() {
     return LocalVolumesGrpc.newBlockingStub(connect()).withMaxInboundMessageSize(Integer.MAX_VALUE);
   }
 
-  /** Changes the homes of volumes; managers of earlier releases do not have this service. */
+  /** Changes the homes of volumes. */
   public VolumeHomesGrpc.VolumeHomesBlockingStub volumeHomes() {
     return VolumeHomesGrpc.newBlockingStub(connect());
   }
@@ -231,17 +230,14 @@ public final class Invocation {
     return StackMountsGrpc.newBlockingStub(connect());
   }
 
-  /** Managers of earlier releases do not have this service. */
   public VolumeBackupsGrpc.VolumeBackupsBlockingStub volumeBackups() {
     return VolumeBackupsGrpc.newBlockingStub(connect());
   }
 
-  /** Managers of earlier releases do not have this service. */
   public BackupTargetsGrpc.BackupTargetsBlockingStub backupTargets() {
     return BackupTargetsGrpc.newBlockingStub(connect());
   }
 
-  /** Managers of earlier releases do not have this service. */
   public RoutesGrpc.RoutesBlockingStub routes() {
     return RoutesGrpc.newBlockingStub(connect());
   }

@@ -115,13 +115,12 @@ public final class ApiEndpoint {
   }
 
   /** Sends a unary call, and reads the response up to its frame. */
-  GatewayResponse call(Connection connection, MethodDescriptor<?, ?> method, byte[] frame) throws IOException {
+  void call(Connection connection, MethodDescriptor<?, ?> method, byte[] frame) throws IOException {
     connection.send(post(method).with("Content-Type", CallFrame.MEDIA_TYPE).encode(frame));
     GatewayResponse response = GatewayResponse.read(connection.in());
     if (!response.hasFrame()) {
       throw response.rejection(connection, this);
     }
-    return response;
   }
 
   /** Docker's text goes on to advise {@code docker swarm init}, which is wrong for a machine that has left the user's swarm. */

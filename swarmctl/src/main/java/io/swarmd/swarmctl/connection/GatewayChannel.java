@@ -71,7 +71,7 @@ public final class GatewayChannel extends Channel {
 
   /** As {@link ApiEndpoint#get}, over the connection of the calls. */
   public String get(HttpHead request, Duration limit) throws IOException {
-    return connections.request(connection -> managers.current().get(connection, request, limit));
+    return managers.current().get(connections.open(), request, limit);
   }
 
   @Override
@@ -92,7 +92,7 @@ public final class GatewayChannel extends Channel {
     private final Executor callbacks;
     private final Semaphore requested = new Semaphore(0);
     private final CompletableFuture<Status> end = new CompletableFuture<>();
-    /** The connection that the call uses now. The thread that takes it from here closes or releases it. */
+    /** The connection that the call uses now. The thread that takes it from here closes it. */
     private final AtomicReference<Connection> used = new AtomicReference<>();
     /** Frames that the caller has sent before the connection was ready. */
     private final ByteArrayOutputStream unsent = new ByteArrayOutputStream();
@@ -141,7 +141,7 @@ public final class GatewayChannel extends Channel {
 
     private void run() {
       try {
-        end.complete(isUnary() ? connections.request(this::exchange) : exchange(connections.open()));
+        end.complete(exchange(connections.open()));
       } catch (IOException | RuntimeException failed) {
         end.complete(failed instanceof IOException ? Status.UNAVAILABLE.withDescription(failed.getMessage())
             : Status.fromThrowable(failed));
@@ -160,11 +160,8 @@ public final class GatewayChannel extends Channel {
     }
 
     private Status unary(Connection connection) throws IOException {
-      GatewayResponse response = managers.current().call(connection, method, unsent.toByteArray());
+      managers.current().call(connection, method, unsent.toByteArray());
       CallFrame answer = CallFrame.read(connection.in(), Integer.MAX_VALUE);
-      if (response.keepsConnection() && used.compareAndSet(connection, null)) {
-        connections.release(connection);
-      }
       if (answer.kind() != Kind.MESSAGE) {
         return answer.status();
       }

@@ -49,10 +49,6 @@ record GatewayResponse(String head) {
     return status().equals("200") && head.contains(CallFrame.MEDIA_TYPE);
   }
 
-  boolean keepsConnection() {
-    return !head.contains("\nconnection: close");
-  }
-
   /** Reads the server's reason for any other response. */
   StatusRuntimeException rejection(ApiEndpoint.Connection connection, ApiEndpoint endpoint) throws IOException {
     DockerHost host = endpoint.host();

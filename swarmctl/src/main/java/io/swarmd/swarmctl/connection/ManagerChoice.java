@@ -129,7 +129,7 @@ final class ManagerChoice {
     }
   }
 
-  /** Asks for the node's id first, which needs no leader. Managers before 0.5 do not tell it. */
+  /** Asks for the node's id first, which needs no leader. */
   private static boolean isIn(KnownSwarm swarm, ApiEndpoint endpoint, Connection connection) throws IOException {
     CallFrame node = ask(ManagerNodeGrpc.getIdentifyMethod(), endpoint, connection);
     if (node.kind() == CallFrame.Kind.MESSAGE

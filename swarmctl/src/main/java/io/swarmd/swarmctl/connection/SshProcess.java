@@ -39,7 +39,7 @@ final class SshProcess {
       [ -w $s ] || fail user $(id -un) may not open $s: add it to the group $(stat -Lc %G $s), \
       and close any shared connection with ssh -O exit; \
       has docker && [ $(command -v docker) != /snap/bin/docker ] && exec docker -H unix://$s system dial-stdio; \
-      swarmd dial-stdio $s || fail cannot reach $s: without the docker CLI, this needs a running swarmd 0.5 or newer; exit; fi; \
+      swarmd dial-stdio $s || fail cannot reach $s: without the docker CLI, this needs a running swarmd; exit; fi; \
       has swarmd && m=running || m=installed; m=$(echo swarmd is not $m there: $s does not exist); \
       $fallback && has docker && echo $m >&2 && exec docker system dial-stdio; fail $m""";
   /** How ssh and the script report a machine that is off, reinstalled, or without a running swarmd. */

@@ -1,8 +1,6 @@
 package io.swarmd.swarmctl.connection;
 
 import io.grpc.Channel;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.swarmd.api.v1.IdentifyRequest;
 import io.swarmd.api.v1.IdentifyResponse;
 import io.swarmd.api.v1.ManagerNodeGrpc;
@@ -23,16 +21,9 @@ public final class ThisMachine {
 
   private ThisMachine() {}
 
-  /** @param isUnixSocket decides if the manager is older than 0.5, or if the user may not read this machine's node id */
+  /** @param isUnixSocket decides if the user may not read this machine's node id */
   public static boolean runs(Channel manager, boolean isUnixSocket) {
-    try {
-      return isHere(ManagerNodeGrpc.newBlockingStub(manager).identify(IdentifyRequest.getDefaultInstance()), isUnixSocket);
-    } catch (StatusRuntimeException refused) {
-      if (refused.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
-        throw refused;
-      }
-      return isUnixSocket;
-    }
+    return isHere(ManagerNodeGrpc.newBlockingStub(manager).identify(IdentifyRequest.getDefaultInstance()), isUnixSocket);
   }
 
   static boolean isHere(IdentifyResponse manager, boolean ifUnknown) {

@@ -1,7 +1,5 @@
 package io.swarmd.swarmctl.engine;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Node;
 import io.swarmd.api.v1.GetRightsRequest;
 import io.swarmd.model.platform.PlatformMatch;
@@ -31,14 +29,7 @@ public record BuildEngine(DockerProgram docker, String architecture) {
   }
 
   private static boolean isAdmin(Invocation in) {
-    try {
-      return in.access().getRights(GetRightsRequest.getDefaultInstance()).getAdmin();
-    } catch (StatusRuntimeException refused) {
-      if (refused.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
-        throw refused;
-      }
-      return true; // these managers know no teams
-    }
+    return in.access().getRights(GetRightsRequest.getDefaultInstance()).getAdmin();
   }
 
   /** The platform of most nodes, if none of them has this Engine's architecture. */

@@ -1,5 +1,6 @@
 package io.swarmd.swarmctl.engine;
 
+import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
@@ -25,11 +26,10 @@ public record ImageUpload(Invocation in, DockerProgram docker) {
     } catch (IOException failed) {
       throw new CommandException("cannot upload the image " + name + ": " + failed.getMessage());
     } catch (StatusException failed) {
-      switch (failed.getStatus().getCode()) {
-        case UNIMPLEMENTED -> requireOnSomeNode(name, "the manager needs swarmd 0.5 or newer for uploads");
-        case FAILED_PRECONDITION -> requireOnSomeNode(name, failed.getStatus().getDescription());
-        default -> throw failed.getStatus().asRuntimeException();
+      if (failed.getStatus().getCode() != Status.Code.FAILED_PRECONDITION) {
+        throw failed.getStatus().asRuntimeException();
       }
+      requireOnSomeNode(name, failed.getStatus().getDescription());
     } catch (InterruptedException interrupted) {
       throw CommandException.interrupted();
     } finally {
@@ -44,11 +44,10 @@ public record ImageUpload(Invocation in, DockerProgram docker) {
       isFound = in.images().describe(DescribeImageRequest.newBuilder().setReference(name).setBrief(true).build())
           .getImagesCount() > 0;
     } catch (StatusRuntimeException refused) {
-      isFound = switch (refused.getStatus().getCode()) {
-        case UNIMPLEMENTED -> true; // these managers know nothing of images, which are left to the user
-        case PERMISSION_DENIED -> false;
-        default -> throw refused;
-      };
+      if (refused.getStatus().getCode() != Status.Code.PERMISSION_DENIED) {
+        throw refused;
+      }
+      isFound = false;
     }
     if (!isFound) {
       throw new CommandException("no node has the image " + name + ", and " + whyNoUpload

@@ -42,7 +42,7 @@ public final class HealthCommand {
     try {
       var _ = in.health().check(HealthCheckRequest.newBuilder().setService(QUORUM).build());
     } catch (StatusRuntimeException failure) {
-      // SwarmKit and releases before 0.5 do not know the name.
+      // SwarmKit does not know the name.
       if (failure.getStatus().getCode() != Status.Code.NOT_FOUND) {
         throw failure;
       }

@@ -4,8 +4,6 @@ import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Service;
 import io.swarmd.api.SubscribeLogsRequest;
 import io.swarmd.api.Task;
-import io.swarmd.model.feature.Need;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
@@ -13,7 +11,6 @@ import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.lookup.Objects;
-import io.swarmd.swarmctl.service.LeaderRelease;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +43,7 @@ public final class LogCommands {
 
   private static void stack(Invocation in, BiFunction<Invocation, String, List<Service>> present) {
     SubscribeLogsRequest.Builder request = request(in);
-    if (asksForPast(in)) {
+    if (in.on(ReadingOptions.PAST.name())) {
       request.getPastBuilder().addStacks(in.argument());
     }
     try {
@@ -61,7 +58,7 @@ public final class LogCommands {
 
   private static void services(Invocation in) {
     SubscribeLogsRequest.Builder request = request(in);
-    boolean past = asksForPast(in);
+    boolean past = in.on(ReadingOptions.PAST.name());
     List<Task> tasks = new ArrayList<>();
     for (String typed : in.arguments()) {
       try {
@@ -80,15 +77,6 @@ public final class LogCommands {
       }
     }
     read(in, request.build(), tasks);
-  }
-
-  /** A leader of an earlier release would ignore the flag. */
-  private static boolean asksForPast(Invocation in) {
-    boolean asks = in.on(ReadingOptions.PAST.name());
-    if (asks) {
-      LeaderRelease.check(in, new Need(Release.FOURTH, ReadingOptions.PAST.name()));
-    }
-    return asks;
   }
 
   private static Optional<Task> task(Invocation in, String typed) {

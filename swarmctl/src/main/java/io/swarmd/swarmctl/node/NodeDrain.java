@@ -1,13 +1,12 @@
 package io.swarmd.swarmctl.node;
 
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeSpec;
 import io.swarmd.api.v1.ChangePlan;
 import io.swarmd.api.v1.DrainNodesRequest;
+import io.swarmd.api.v1.DrainNodesResponse;
 import io.swarmd.api.v1.Evacuation;
-import io.swarmd.api.v1.MoveHomesRequest;
 import io.swarmd.api.v1.PlanAvailabilityRequest;
 import io.swarmd.model.node.Evacuations;
 import io.swarmd.model.node.NodeFitness;
@@ -19,15 +18,15 @@ import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.InterruptNotice;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.SwarmdCall;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.lookup.Objects;
 import io.swarmd.swarmctl.sticky.DrainedSlots;
 import io.swarmd.swarmctl.volume.DrainedVolumes;
-import io.swarmd.swarmctl.volume.LocalVolumes;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** {@code swarmctl node drain}. It asks and waits only on a terminal or with a flag, as scripts expect neither. */
 final class NodeDrain {
@@ -61,19 +60,18 @@ final class NodeDrain {
     if (in.given(TIMEOUT.name()) && !Evacuations.isValidTimeout(in.span(TIMEOUT.name()))) {
       throw new UsageException(TIMEOUT.name() + " must be between 0 and 24h");
     }
+    boolean hasProgress;
     try {
       in.forEachArgument(this::prepare);
     } finally {
       // As with other commands, a node that is refused does not stop the others.
-      if (!drained.isEmpty()) {
-        submit();
-      }
+      hasProgress = !drained.isEmpty() && submit();
     }
     if (!detaches) {
       volumes.forEach(DrainedVolumes::follow);
     }
     slots.forEach(Runnable::run);
-    if (!detaches && (isInteractive || in.on(WAIT.name()))) {
+    if (hasProgress && !detaches && (isInteractive || in.on(WAIT.name()))) {
       try (InterruptNotice _ = new InterruptNotice(in, "The drain continues. 'swarmctl node activate' cancels it.")) {
         drained.forEach(this::await);
       }
@@ -98,35 +96,39 @@ final class NodeDrain {
     drained.add(node);
   }
 
-  /** One request has all nodes and their moves, so managers finish the work without this client. */
-  private void submit() {
+  /**
+   * One request has all nodes and their moves, so managers finish the work without this client.
+   *
+   * @return whether the managers report the progress
+   */
+  private boolean submit() {
     DrainNodesRequest.Builder request = DrainNodesRequest.newBuilder().addAllNodeIds(drained.stream().map(Node::getId).toList());
     volumes.forEach(own -> own.move().ifPresent(request::addMoves));
     if (in.given(TIMEOUT.name())) {
       request.setTimeout(WireTime.span(in.span(TIMEOUT.name())));
     }
-    Map<String, String> targets = LocalVolumes.plan(() -> in.volumeHomes().drainNodes(request.build()).getNodesMap(),
-        () -> submitToOlderManager(request.getMovesList()));
+    Optional<DrainNodesResponse> response = SwarmdCall.unlessDocker(() -> in.volumeHomes().drainNodes(request.build()));
+    if (response.isEmpty()) {
+      drainAtDocker();
+    }
     if (isInteractive) {
       drained.stream().filter(node -> !NodeFitness.drained(node))
           .forEach(node -> in.out().println(VisibleText.message("Draining " + NodeName.of(node) + ".")));
     }
+    Map<String, String> targets = response.map(DrainNodesResponse::getNodesMap).orElse(Map.of());
     volumes.forEach(own -> own.printStart(targets));
+    return response.isPresent();
   }
 
-  /** All nodes are drained before the first move, so that no data goes to one that is next. */
-  private Map<String, String> submitToOlderManager(List<MoveHomesRequest> moves) {
+  private void drainAtDocker() {
     for (Node node : drained) {
       if (!NodeFitness.drained(node)) {
         NodeSpecs.write(in, node, node.getSpec().toBuilder().setAvailability(NodeSpec.Availability.DRAIN).build());
       }
-      if (in.given(TIMEOUT.name())) {
-        unlessManagersAreOlder(() -> new NodeEvacuation(in, node, Evacuation.Cause.DRAIN).start(in.span(TIMEOUT.name())));
-      }
     }
-    Map<String, String> targets = new HashMap<>();
-    moves.forEach(move -> targets.putAll(in.volumeHomes().moveHomes(move).getNodesMap()));
-    return targets;
+    if (isInteractive || in.on(WAIT.name()) || in.given(TIMEOUT.name())) {
+      in.warn(List.of("Docker's managers stop all tasks at once, and cannot report when their replacements run"));
+    }
   }
 
   /** Returns what it has printed. */
@@ -151,20 +153,7 @@ final class NodeDrain {
   }
 
   private void await(Node node) {
-    unlessManagersAreOlder(() -> {
-      new NodeEvacuation(in, node, Evacuation.Cause.DRAIN).await();
-      in.out().println(VisibleText.message(NodeName.of(node) + " is drained."));
-    });
-  }
-
-  private void unlessManagersAreOlder(Runnable call) {
-    try {
-      call.run();
-    } catch (StatusRuntimeException failed) {
-      if (failed.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
-        throw failed;
-      }
-      in.warn(List.of("managers before release 0.6 stop all tasks at once, and cannot report when their replacements run"));
-    }
+    new NodeEvacuation(in, node, Evacuation.Cause.DRAIN).await();
+    in.out().println(VisibleText.message(NodeName.of(node) + " is drained."));
   }
 }

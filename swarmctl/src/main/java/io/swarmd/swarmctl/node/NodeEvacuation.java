@@ -30,7 +30,6 @@ public final class NodeEvacuation {
     this.request = EvacuationRequest.newBuilder().setNodeId(node.getId()).setCause(cause).build();
   }
 
-  /** Like all calls here, this fails with UNIMPLEMENTED if the leader runs a release before 0.6. */
   public ChangePlan plan() {
     return Retry.call(in, () -> in.evacuations().planEvacuation(request));
   }

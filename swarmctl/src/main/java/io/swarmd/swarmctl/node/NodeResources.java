@@ -1,17 +1,16 @@
 package io.swarmd.swarmctl.node;
 
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Node;
 import io.swarmd.api.v1.ListNodeCapacitiesRequest;
 import io.swarmd.api.v1.NodeCapacity;
 import io.swarmd.api.v1.NodeRefusal;
 import io.swarmd.model.resource.Amounts;
-import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.FailureReason;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Output;
+import io.swarmd.swarmctl.command.SwarmdCall;
 import io.swarmd.swarmctl.listing.Listing;
 import io.swarmd.swarmctl.lookup.Names;
 import io.swarmd.swarmctl.text.Columns;
@@ -50,29 +49,19 @@ final class NodeResources {
 
   private NodeResources() {}
 
-  /** Returns a node's capacity; empty when the manager does not have this service. */
+  /** Returns a node's capacity; empty if it is unknown. */
   static Optional<NodeCapacity> of(Invocation in, Node node) {
     try {
-      return ask(in, List.of(node)).stream().findFirst();
+      return SwarmdCall.unlessDocker(() -> ask(in, List.of(node))).orElse(List.of()).stream().findFirst();
     } catch (StatusRuntimeException unanswered) {
-      if (unanswered.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
-        in.err().println("the node's free resources are unknown: " + FailureReason.of(unanswered.getStatus()));
-      }
+      in.err().println("the node's free resources are unknown: " + FailureReason.of(unanswered.getStatus()));
       return Optional.empty();
     }
   }
 
   /** Returns the capacity of nodes by id. */
   private static Map<String, NodeCapacity> of(Invocation in, List<Node> nodes) {
-    try {
-      return ask(in, nodes).stream().collect(Collectors.toMap(NodeCapacity::getNodeId, capacity -> capacity));
-    } catch (StatusRuntimeException unanswered) {
-      if (unanswered.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-        throw new CommandException("this manager does not report free resources: leave out "
-            + RESOURCES.name());
-      }
-      throw unanswered;
-    }
+    return ask(in, nodes).stream().collect(Collectors.toMap(NodeCapacity::getNodeId, capacity -> capacity));
   }
 
   private static List<NodeCapacity> ask(Invocation in, List<Node> nodes) {

@@ -3,8 +3,6 @@ package io.swarmd.swarmctl.provision;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.swarmctl.connection.DockerContext;
 import java.util.List;
-import java.util.Objects;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -15,30 +13,16 @@ import java.util.stream.Stream;
  */
 record CheckResult(boolean hasFailed, List<Finding> problems, List<String> remarks) {
 
-  /** 0.5 has no JSON, and its texts no longer change. */
-  private static final Pattern FIFTH_RELEASE = Pattern.compile(
-      "(?m)^(ok|WARN|FAIL) +(\\S+) +((?:overlay traffic does not get to (\\S+))?.*)(?:\n +Fix: (.*))?");
-
   /** @param peer the address of the node that it is about, or empty */
   record Finding(String level, String subject, String text, String peer, String fix) {}
 
   static CheckResult of(Replies output) {
-    return of(output, output.all("line").stream().flatMap(line -> Replies.json(line).stream())
+    List<Finding> problems = output.all("line").stream().flatMap(line -> Replies.json(line).stream())
         .map(json -> new Finding(DockerContext.text(json, "level"), DockerContext.text(json, "subject"),
-            DockerContext.text(json, "text"), DockerContext.text(json, "peer"), DockerContext.text(json, "fix"))),
-        output.all("line").stream().filter(line -> Replies.json(line).isEmpty()));
-  }
-
-  private static CheckResult of(Replies output, Stream<Finding> findings, Stream<String> remarks) {
-    return new CheckResult(output.has("failed"), findings.filter(finding -> !finding.level.equalsIgnoreCase("ok")).toList(),
-        remarks.filter(line -> !line.isBlank()).toList());
-  }
-
-  static CheckResult ofFifthRelease(Replies output) {
-    String text = String.join("\n", output.all("line"));
-    return of(output, FIFTH_RELEASE.matcher(text).results().map(found -> new Finding(found.group(1), found.group(2),
-        found.group(3), Objects.toString(found.group(4), ""), Objects.toString(found.group(5), ""))),
-        FIFTH_RELEASE.matcher(text).replaceAll("").lines());
+            DockerContext.text(json, "text"), DockerContext.text(json, "peer"), DockerContext.text(json, "fix")))
+        .filter(finding -> !finding.level.equalsIgnoreCase("ok")).toList();
+    List<String> remarks = output.all("line").stream().filter(line -> !line.isBlank() && Replies.json(line).isEmpty()).toList();
+    return new CheckResult(output.has("failed"), problems, remarks);
   }
 
   /** For the user: each problem with its fix, and the remarks if no problem explains a failure. */

@@ -1,7 +1,6 @@
 package io.swarmd.swarmctl.provision;
 
 import io.swarmd.api.v1.LostNodesRequest;
-import io.swarmd.model.feature.Need;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.swarmctl.backup.RecoveryKeys;
@@ -62,7 +61,7 @@ public final class ClusterRestore {
       Invocation manager = in.at(Destination.HOST + first.target().url());
       Plan plan = provision.planFounding(facts,
           begun.isPresent() ? SwarmFacts.read(manager).withoutLostNodes(facts) : SwarmFacts.NONE, founding);
-      requireRelease(plan, founding == Founding.DRILL ? Need.DRILL.release() : Release.SEVENTH);
+      requireRelease(plan, founding == Founding.DRILL ? Release.CURRENT : Release.PREVIOUS);
       String source = "Source: " + keys.repository() + ", the last backups" + at.map(time -> " up to " + time).orElse("")
           + (founding == Founding.DRILL ? "" : ". The old machines must stay off.");
       if (!provision.isApproved(plan, source, false, machines)) {

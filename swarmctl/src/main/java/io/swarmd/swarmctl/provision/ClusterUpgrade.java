@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** {@code cluster upgrade}. Tasks keep running, so it needs no evacuation, and no call that 0.5 lacks. */
+/** {@code cluster upgrade}. Tasks keep running, so it needs no evacuation. */
 public final class ClusterUpgrade {
 
   private static final Flag BACKUP =
@@ -177,8 +177,6 @@ public final class ClusterUpgrade {
       maintenance.rules().quorumRisk(node.getId()).ifPresent(risk -> warnings.add(name + " cannot restart yet, as " + risk));
       if (!maintenance.facts(node).hasLiveRestore()) {
         warnings.add("the tasks of " + name + " will stop, as its swarmd.conf lacks --live-restore");
-      } else if (Release.FIFTH.isUnknownTo(node.getDescription())) {
-        warnings.add("the tasks of " + name + " cannot resolve the names of services while it restarts");
       }
     }
     if (writesBackup && !nodes.stream().allMatch(this::isPending)) {

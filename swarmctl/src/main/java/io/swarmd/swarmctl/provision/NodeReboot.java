@@ -5,7 +5,6 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.v1.ChangePlan;
 import io.swarmd.api.v1.Evacuation;
-import io.swarmd.model.feature.Need;
 import io.swarmd.model.node.Evacuations;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.release.Release;
@@ -45,10 +44,6 @@ public final class NodeReboot {
   }
 
   private void run() {
-    new Need(Release.SIXTH, "node reboot").rejection(maintenance.rules().swarm().nodes().stream().filter(SwarmFacts::isManager)
-        .toList()).ifPresent(reason -> {
-          throw new CommandException(reason);
-        });
     List<Node> nodes = maintenance.nodes();
     nodes.forEach(node -> Planner.require(Release.of(node.getDescription()).isPresent(),
         NodeName.of(node) + " does not run swarmd: drain it, reboot it by hand, and activate it"));

@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** When nodes may restart. Managers of 0.5 cannot be asked, so the client decides. Pure. */
+/** When nodes may restart. Pure. */
 record RestartRules(SwarmFacts swarm) {
 
   private static final int MIN_MANAGERS_TO_SPARE_ONE = 3;

@@ -32,9 +32,9 @@ record ServerPackage(Path path, String version, String architecture, long bytes,
     return Pattern.compile("\\d{1,18}").matcher(version).results().mapToLong(number -> Long.parseLong(number.group())).toArray();
   }
 
-  /** Earlier releases lack what the setup calls. */
+  /** Whether this client can set up a machine that has the version. */
   static boolean isRecent(String version) {
-    return VERSIONS.compare(version, Release.FIFTH.toString()) >= 0;
+    return VERSIONS.compare(version, Release.PREVIOUS.toString()) >= 0;
   }
 
   /** The file, or the directory's newest package for each architecture. */
@@ -45,7 +45,7 @@ record ServerPackage(Path path, String version, String architecture, long bytes,
     List<ServerPackage> found = newest(Files.isDirectory(path) ? list(path) : Stream.of(path));
     if (found.isEmpty()) {
       throw new CommandException("--package: " + path + (Files.isDirectory(path) ? " has no file" : " is not")
-          + " named swarmd_VERSION_ARCHITECTURE.deb, of version " + Release.FIFTH + " or later");
+          + " named swarmd_VERSION_ARCHITECTURE.deb, of version " + Release.PREVIOUS + " or later");
     }
     return found;
   }

@@ -12,7 +12,6 @@ import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.connection.KnownSwarm;
 import io.swarmd.swarmctl.connection.SshTarget;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -149,11 +148,7 @@ final class Setup {
   }
 
   private CheckResult check(MachinePlan machine, String joinAddress) {
-    List<String> flags = new ArrayList<>(List.of("--data-path-port", plan.swarm().dataPathPort(), "--join-addr", joinAddress));
-    if (ServerPackage.VERSIONS.compare(machine.version(), Release.SIXTH.toString()) < 0) {
-      return CheckResult.ofFifthRelease(shell(machine).call("check", flags));
-    }
-    flags.addAll(List.of("--format", "json"));
+    List<String> flags = List.of("--data-path-port", plan.swarm().dataPathPort(), "--join-addr", joinAddress, "--format", "json");
     return CheckResult.of(shell(machine).call("check", flags));
   }
 

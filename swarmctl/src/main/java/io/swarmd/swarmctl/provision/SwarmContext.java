@@ -129,7 +129,7 @@ record SwarmContext(Invocation in, String name) {
     try {
       return Optional.of(new KnownSwarm.Member(
           in.at(Destination.HOST + host).managerNode().identify(IdentifyRequest.getDefaultInstance()).getNodeId(), host));
-    } catch (StatusException olderOrUnreachable) {
+    } catch (StatusException unreachable) {
       return Optional.empty();
     }
   }

@@ -27,7 +27,6 @@ import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Retry;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.lookup.Objects;
-import io.swarmd.swarmctl.service.LeaderRelease;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Comparator;
@@ -66,7 +65,6 @@ public final class OneOffCommand {
     ServiceSpec.Builder spec = new OneOffPlace(in, service, place.length > 1 ? place[1] : "")
         .job(ObjectId.next(new SecureRandom()).substring(0, SUFFIX_LENGTH));
     setCommand(in, spec, words, settings);
-    LeaderRelease.check(in, Service.getDefaultInstance(), spec.build());
     Service job = in.control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build()).getService();
     Thread atExit = new Thread(() -> remove(in, job));
     Runtime.getRuntime().addShutdownHook(atExit);

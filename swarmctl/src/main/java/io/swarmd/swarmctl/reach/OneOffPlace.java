@@ -8,7 +8,6 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.VolumeAttachment;
 import io.swarmd.api.v1.ListLocalVolumesRequest;
-import io.swarmd.api.v1.ListLocalVolumesResponse;
 import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.schedule.Schedule;
@@ -110,7 +109,7 @@ record OneOffPlace(Invocation in, Service service, String place) {
   private List<LocalVolume> volumes(List<String> names, boolean storedOnly) {
     return names.isEmpty() ? List.of()
         : LocalVolumes.list(in, ListLocalVolumesRequest.newBuilder().addAllNames(names).setStoredOnly(storedOnly))
-            .map(ListLocalVolumesResponse::getVolumesList).orElse(List.of());
+            .getVolumesList();
   }
 
   private Optional<String> slotsHome(long slot) {

@@ -1,9 +1,7 @@
 package io.swarmd.swarmctl.reach;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
 import io.grpc.StatusException;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
 import io.swarmd.api.v1.FindTaskRequest;
 import io.swarmd.api.v1.FindTaskResponse;
@@ -23,8 +21,6 @@ import java.util.Optional;
 public final class TaskConnection implements AutoCloseable {
 
   private static final int CHUNK_BYTES = 32 << 10;
-  private static final String UNSUPPORTED =
-      "this manager does not support connections to tasks: it is a Docker Engine or runs an earlier release of swarmd";
 
   private final BlockingClientCall<ToTask, FromTask> call;
 
@@ -38,7 +34,7 @@ public final class TaskConnection implements AutoCloseable {
       return in.connections().findTask(
           FindTaskRequest.newBuilder().setReference(reference).setByPlace(true).build());
     } catch (StatusException refused) {
-      throw explained(refused);
+      throw refused.getStatus().asRuntimeException();
     }
   }
 
@@ -65,18 +61,12 @@ public final class TaskConnection implements AutoCloseable {
     return in.variable("SUDO_USER").map(person -> user + " (sudo by " + person + ")").orElse(user);
   }
 
-  private static RuntimeException explained(StatusException refused) {
-    Status status = refused.getStatus();
-    return status.getCode() == Status.Code.UNIMPLEMENTED ? new CommandException(UNSUPPORTED)
-        : new StatusRuntimeException(status);
-  }
-
   /** Returns the next message, blocking until there is one; empty at the end. */
   public Optional<FromTask> next() {
     try {
       return Optional.ofNullable(call.read());
     } catch (StatusException failed) {
-      throw explained(failed);
+      throw failed.getStatus().asRuntimeException();
     } catch (InterruptedException interrupted) {
       throw CommandException.interrupted();
     }

@@ -6,9 +6,7 @@ import io.swarmd.api.v1.ListRoutesRequest;
 import io.swarmd.api.v1.ListRoutesResponse;
 import io.swarmd.api.v1.RetryCertificateRequest;
 import io.swarmd.api.v1.RouteStatus;
-import io.swarmd.model.feature.Need;
 import io.swarmd.model.reason.ReasonCode;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.route.HostNames;
 import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.RouteChecks;
@@ -23,7 +21,6 @@ import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Output;
 import io.swarmd.swarmctl.command.OutputFormat;
 import io.swarmd.swarmctl.listing.Listing;
-import io.swarmd.swarmctl.service.LeaderRelease;
 import io.swarmd.swarmctl.text.Columns;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -34,7 +31,6 @@ import java.util.stream.Stream;
 /** The commands for routes. Routes themselves are labels of services. */
 public final class RouteCommands {
 
-  private static final Need NEED = new Need(Release.FOURTH, "a route");
   private static final int DATE_LENGTH = 10;
   private static final Listing<RouteStatus> ROUTES = Listing.<RouteStatus>of(2, RouteStatus::getName, Output::json)
       .column("Route", RouteStatus::getName)
@@ -66,7 +62,7 @@ public final class RouteCommands {
   }
 
   private static ListRoutesResponse list(Invocation in) {
-    return LeaderRelease.call(in, NEED, () -> in.routes().listRoutes(ListRoutesRequest.getDefaultInstance()));
+    return in.routes().listRoutes(ListRoutesRequest.getDefaultInstance());
   }
 
   private static void printRoutes(Invocation in) {
@@ -122,8 +118,7 @@ public final class RouteCommands {
     } catch (IllegalArgumentException wrong) {
       throw new CommandException(wrong.getMessage());
     }
-    var _ = LeaderRelease.call(in, NEED, () ->
-        in.routes().retryCertificate(RetryCertificateRequest.newBuilder().setHost(host).build()));
+    var _ = in.routes().retryCertificate(RetryCertificateRequest.newBuilder().setHost(host).build());
     in.out().println(host);
   }
 

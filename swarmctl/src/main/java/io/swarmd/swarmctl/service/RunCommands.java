@@ -83,7 +83,6 @@ final class RunCommands {
       ServiceSpec.Builder spec = stored.getSpec().toBuilder();
       change.accept(stored, spec);
       if (!spec.build().equals(stored.getSpec())) {
-        LeaderRelease.check(in, stored, spec.build());
         UpdateServiceResponse response = in.control().updateService(UpdateServiceRequest.newBuilder()
             .setServiceId(stored.getId()).setServiceVersion(stored.getMeta().getVersion()).setSpec(spec).build());
         in.warn(response.getAdvice().getWarningsList());

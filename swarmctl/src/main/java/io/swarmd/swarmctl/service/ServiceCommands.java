@@ -1,7 +1,6 @@
 package io.swarmd.swarmctl.service;
 
 import com.google.protobuf.BoolValue;
-import io.grpc.StatusRuntimeException;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.CreateServiceResponse;
 import io.swarmd.api.ListServiceStatusesResponse.ServiceStatus;
@@ -16,12 +15,9 @@ import io.swarmd.api.Task;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateServiceRequest.Rollback;
 import io.swarmd.api.UpdateServiceResponse;
-import io.swarmd.api.v1.AdviseOnServiceRequest;
 import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.model.constraint.UnknownLabels;
 import io.swarmd.model.engine.PluginRuntime;
-import io.swarmd.model.feature.Need;
-import io.swarmd.model.label.AdviceRule;
 import io.swarmd.model.mount.ServiceMounts;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.ServiceOption;
@@ -57,7 +53,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -196,14 +191,13 @@ public final class ServiceCommands {
 
     private static void run(Invocation in) {
       ServiceSpec spec = in.arguments().isEmpty() ? likeTheOriginal(in) : likeDocker(in);
-      LeaderRelease.check(in, Service.getDefaultInstance(), spec);
       CreateServiceResponse answer = in.control().createService(
           CreateServiceRequest.newBuilder().setSpec(spec).setCheckCluster(true).build());
       Service service = answer.getService();
       in.out().println(service.getId());
-      ManagerWarnings.print(in, answer.getCountWarning());
+      warnIfAny(in, answer.getCountWarning());
       UnknownLabelWarnings.print(in, service.getSpec());
-      in.warn(answer.hasAdvice() ? answer.getAdvice().getWarningsList() : ManagerWarnings.ofOlderLeader(in, service));
+      in.warn(answer.getAdvice().getWarningsList());
       Progress.follow(in, service);
     }
 
@@ -296,9 +290,6 @@ public final class ServiceCommands {
       if (in.given(TO.name()) && in.number(TO.name()) == 0) {
         throw TO.refusal("0", "versions start at 1");
       }
-      if (in.given(TO.name())) {
-        LeaderRelease.check(in, Need.ROLLBACK_TO_VERSION);
-      }
       UpdateServiceRequest.Builder request = request(in, stored, stored.getSpec());
       if (!in.given(TO.name())) {
         Service back = change(in, request.setRollback(Rollback.PREVIOUS));
@@ -318,7 +309,7 @@ public final class ServiceCommands {
       Service changed = answer.getService();
       in.out().println(changed.getId());
       UnknownLabelWarnings.print(in, changed.getSpec());
-      in.warn(answer.hasAdvice() ? answer.getAdvice().getWarningsList() : ManagerWarnings.ofOlderLeader(in, changed));
+      in.warn(answer.getAdvice().getWarningsList());
       return changed;
     }
 
@@ -348,12 +339,11 @@ public final class ServiceCommands {
 
     private static UpdateServiceResponse send(Invocation in, UpdateServiceRequest.Builder request) {
       UpdateServiceResponse answer = in.control().updateService(request.build());
-      ManagerWarnings.print(in, answer.getCountWarning());
+      warnIfAny(in, answer.getCountWarning());
       return answer;
     }
 
     private static UpdateServiceRequest.Builder request(Invocation in, Service stored, ServiceSpec spec) {
-      LeaderRelease.check(in, stored, spec);
       UpdateServiceRequest.Builder request = UpdateServiceRequest.newBuilder().setServiceId(stored.getId())
           .setServiceVersion(stored.getMeta().getVersion()).setSpec(spec);
       boolean changesMounts = !new ServiceMounts(spec).all().equals(new ServiceMounts(stored.getSpec()).all());
@@ -374,32 +364,9 @@ public final class ServiceCommands {
     }
   }
 
-  /** Gets and prints the warnings that managers have about a service. */
-  public static final class ManagerWarnings {
-
-    private static final long SECONDS = 10;
-
-    private ManagerWarnings() {}
-
-    /** Prints a warning that came with the answer to a change, unless it is empty. */
-    public static void print(Invocation in, String warning) {
-      if (!warning.isEmpty()) {
-        in.warn(List.of(warning));
-      }
-    }
-
-    static List<String> ofOlderLeader(Invocation in, Service service) {
-      return AdviceRule.withOlderLeader(service.getSpec(), () -> ask(in, service));
-    }
-
-    /** Errors are ignored: the service is already stored, and managers of SwarmKit do not have this call. */
-    public static List<String> ask(Invocation in, Service service) {
-      try {
-        return in.waiting().withDeadlineAfter(SECONDS, TimeUnit.SECONDS)
-            .adviseOnService(AdviseOnServiceRequest.newBuilder().setServiceId(service.getId()).build()).getWarningsList();
-      } catch (StatusRuntimeException unanswered) {
-        return List.of();
-      }
+  private static void warnIfAny(Invocation in, String warning) {
+    if (!warning.isEmpty()) {
+      in.warn(List.of(warning));
     }
   }
 }

@@ -8,7 +8,7 @@ import java.util.Set;
 
 /**
  * Labels that make a service behave as under Docker Compose. They replace no task, so switching to or from
- * {@code docker stack deploy} restarts nothing. Older managers reject them from team members.
+ * {@code docker stack deploy} restarts nothing.
  */
 final class ComposeDefaults {
 

@@ -2,14 +2,10 @@ package io.swarmd.swarmctl.stack;
 
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.HealthConfig;
-import io.swarmd.api.Node;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateConfig;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.service.ServiceOption;
-import io.swarmd.swarmctl.service.LeaderRelease;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -24,11 +20,8 @@ final class FirstHealthCheck {
 
   private FirstHealthCheck() {}
 
-  /** Adds the label where needed, unless a manager is older: those reject unknown labels from team members. */
-  static void waitFor(List<Node> managers, Map<String, ServiceSpec> specs) {
-    if (LeaderRelease.isKnownToAll(managers, Release.FOURTH)) {
-      specs.replaceAll((_, spec) -> isWaitedFor(spec) ? labelled(spec) : spec);
-    }
+  static void addLabels(Map<String, ServiceSpec> specs) {
+    specs.replaceAll((_, spec) -> isWaitedFor(spec) ? labelled(spec) : spec);
   }
 
   static boolean isWaitedFor(ServiceSpec spec) {

@@ -178,7 +178,7 @@ final class ProjectBinds {
       if (onNodes.isPresent()) {
         keep(bind, onNodes.get().resolve(written.relativize(bind.source())));
       } else if (Files.isDirectory(written) || Files.notExists(written)) {
-        if (Files.notExists(written) || !staysForOlderNodes(bind)) {
+        if (Files.notExists(written) || !staysOnNode(bind)) {
           mountVolume(bind, written, false);
         }
       } else {
@@ -215,16 +215,15 @@ final class ProjectBinds {
         .setSource(withSlashes(source)));
   }
 
-  /** If so, the directory is mounted from the node, as in the releases that the cluster runs. */
-  private boolean staysForOlderNodes(Bind bind) {
-    Optional<String> reason = stored.whyNoDirectories();
-    reason.ifPresent(why -> warnings.add(problem(bind, "mounts " + bind.source()
-        + " from the node that runs the task, and does not upload it: " + why)));
-    return reason.isPresent();
+  /** Warns if the directory has to be mounted from the node. */
+  private boolean staysOnNode(Bind bind) {
+    warnIf(stored.takesNoDirectories(), bind, "mounts " + bind.source()
+        + " from the node that runs the task, and does not upload it: no node has both swarmd and a Docker Engine");
+    return stored.takesNoDirectories();
   }
 
   private void send(Bind bind, boolean mayStay) {
-    if (!SentFile.isPlain(bind.source()) && staysForOlderNodes(bind)) {
+    if (!SentFile.isPlain(bind.source()) && staysOnNode(bind)) {
       return;
     }
     try {

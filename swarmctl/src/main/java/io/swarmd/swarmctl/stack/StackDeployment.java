@@ -7,13 +7,13 @@ import io.swarmd.api.v1.ApplyStackResponse;
 import io.swarmd.api.v1.DeployStackRequest;
 import io.swarmd.api.v1.DeployStackResponse;
 import io.swarmd.api.v1.PlanMountsRequest;
-import io.swarmd.api.v1.PlanMountsResponse;
 import io.swarmd.compose.project.Project;
+import io.swarmd.model.release.UnfinishedUpgrade;
+import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.service.progress.RevisionProgress;
 import io.swarmd.swarmctl.status.LossReport;
-import io.swarmd.swarmctl.volume.LocalVolumes;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -51,8 +51,9 @@ final class StackDeployment {
   }
 
   private void deploy() {
+    requireCurrentManagers();
     translation.adaptTo(stored);
-    StackSubmission submission = new StackSubmission(in, stored);
+    StackSubmission submission = new StackSubmission(in);
     boolean isDryRun = in.on(StackCommands.DRY_RUN.name());
     List<DirectoryUpload> missing = translation.uploads().stream().filter(upload -> upload.isMissing(in)).toList();
     if (!isDryRun && (images.mayBuild() || !missing.isEmpty())) {
@@ -75,6 +76,17 @@ final class StackDeployment {
       report.printChanges(response);
       follow(response.getApplied());
       warnOfPulledImages(response);
+    }
+  }
+
+  /** A manager of the previous release would leave existing stacks unverified, and skip the checks that this one has added. */
+  private void requireCurrentManagers() {
+    UnfinishedUpgrade.refusal("a stack deploy", stored.managers()).ifPresent(refusal -> {
+      throw new CommandException(refusal);
+    });
+    if (stored.hasDockerManager()) {
+      throw new CommandException("this manager is a Docker Engine, which cannot verify a deploy or pin its volumes: use "
+          + "'docker stack deploy'");
     }
   }
 
@@ -107,8 +119,8 @@ final class StackDeployment {
   private void warnOfPulledImages(DeployStackResponse response) {
     if (response.getHasUnknownImages()) {
       PlanMountsRequest request = PlanMountsRequest.newBuilder().addAllServices(wanted.services.values()).build();
-      in.warn(LocalVolumes.plan(() -> in.stackMounts().planMounts(request), PlanMountsResponse::getDefaultInstance)
-          .getWarningsList().stream().filter(warning -> !response.getWarningsList().contains(warning)).toList());
+      in.warn(in.stackMounts().planMounts(request).getWarningsList().stream()
+          .filter(warning -> !response.getWarningsList().contains(warning)).toList());
     }
   }
 }

@@ -5,7 +5,6 @@ import io.swarmd.api.v1.DataRestore;
 import io.swarmd.api.v1.RestoreStackRequest;
 import io.swarmd.api.v1.RestoreStackResponse;
 import io.swarmd.api.v1.RollBackStackRequest;
-import io.swarmd.model.feature.Need;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
@@ -14,7 +13,6 @@ import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.InterruptNotice;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.UsageException;
-import io.swarmd.swarmctl.service.LeaderRelease;
 import io.swarmd.swarmctl.service.progress.RevisionProgress;
 import io.swarmd.swarmctl.volume.BackupTime;
 import io.swarmd.swarmctl.volume.HomeCommands;
@@ -61,7 +59,7 @@ record StackRestoreCommand(Invocation in, RestoreStackRequest request) {
   }
 
   private void run() {
-    RestoreStackResponse plan = LeaderRelease.call(in, Need.STACK_BACKUPS, () -> in.stackBackups().planStackRestore(request));
+    RestoreStackResponse plan = in.stackBackups().planStackRestore(request);
     long revision = in.on(DATA_ONLY.name()) ? 0 : plan.getRevision();
     Optional<CopiedStack> copy = isCopy() ? Optional.of(CopiedStack.of(in, request, plan)) : Optional.empty();
     if (revision != 0) {

@@ -1,8 +1,6 @@
 package io.swarmd.swarmctl.stack;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.swarmd.api.ConfigSpec;
 import io.swarmd.api.SecretSpec;
 import io.swarmd.api.ServiceSpec;
@@ -10,14 +8,12 @@ import io.swarmd.api.v1.DeployStackRequest;
 import io.swarmd.api.v1.DeployStackResponse;
 import io.swarmd.api.v1.DeployStackResponse.Outcome;
 import io.swarmd.api.v1.UploadDataRequest;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.stack.DeployRequests;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.InterruptNotice;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Retry;
-import io.swarmd.swarmctl.service.LeaderRelease;
 import io.swarmd.swarmctl.service.progress.RevisionProgress;
 import java.time.Duration;
 import java.util.Comparator;
@@ -44,32 +40,16 @@ final class StackSubmission {
   private static final int MAX_UPLOAD_ROUNDS = 3;
 
   private final Invocation in;
-  private final StoredStack stored;
   private final Map<String, ByteString> dataByDigest = new HashMap<>();
   private final Set<String> pulled = new HashSet<>();
 
-  StackSubmission(Invocation in, StoredStack stored) {
+  StackSubmission(Invocation in) {
     this.in = in;
-    this.stored = stored;
   }
 
   /** Returns a response that is accepted or rejected. */
-  DeployStackResponse submit(DeployStackRequest request) {
-    try {
-      return exchange(withDigests(request));
-    } catch (StatusRuntimeException failed) {
-      // An older manager may deny unknown methods to all but admins.
-      boolean mayBeUnknown = failed.getStatus().getCode() == Status.Code.PERMISSION_DENIED
-          && !LeaderRelease.isKnownToAll(stored.managers(), Release.SEVENTH);
-      if (failed.getStatus().getCode() != Status.Code.UNIMPLEMENTED && !mayBeUnknown) {
-        throw failed;
-      }
-    }
-    return new OlderManagerDeploy(in, stored, request).run();
-  }
-
-  private DeployStackResponse exchange(DeployStackRequest first) {
-    DeployStackRequest request = first;
+  DeployStackResponse submit(DeployStackRequest complete) {
+    DeployStackRequest request = withDigests(complete);
     String stack = request.getApply().getStack();
     int uploads = 0;
     while (true) {

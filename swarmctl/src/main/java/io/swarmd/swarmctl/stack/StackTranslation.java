@@ -11,13 +11,11 @@ import io.swarmd.compose.problem.Problem;
 import io.swarmd.compose.project.Deploy;
 import io.swarmd.compose.project.Project;
 import io.swarmd.model.network.NetworkConflicts;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.stack.DeployRequests;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.swarmctl.command.Invocation;
-import io.swarmd.swarmctl.service.LeaderRelease;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -70,10 +68,8 @@ final class StackTranslation {
   void adaptTo(StoredStack stored) {
     Optional<Set<Path>> allowed = stored.allowedPaths();
     translate(stored, path -> allowed.isPresent() ? allowed.get().contains(path) : in.isOnManager());
-    FirstHealthCheck.waitFor(stored.managers(), wanted.services);
-    if (LeaderRelease.isKnownToAll(stored.managers(), Release.SIXTH)) {
-      ComposeDefaults.addLabels(wanted, stored);
-    }
+    FirstHealthCheck.addLabels(wanted.services);
+    ComposeDefaults.addLabels(wanted, stored);
     in.warn(wanted.networks.values().stream().filter(network -> !stored.hasNetwork(network.getAnnotations().getName()))
         .flatMap(network -> NetworkConflicts.withRoutes(network, stored::nodes).stream()).toList());
     problems.addAll(new DeployCheck(project, wanted, stored).problems());

@@ -15,13 +15,10 @@ import io.swarmd.api.v1.GetRightsRequest;
 import io.swarmd.api.v1.GetRightsResponse;
 import io.swarmd.compose.project.FileObject;
 import io.swarmd.compose.project.Project;
-import io.swarmd.model.feature.Need;
-import io.swarmd.model.files.Upload;
 import io.swarmd.model.placement.NodeRules;
-import io.swarmd.model.release.Release;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Pending;
-import io.swarmd.swarmctl.service.LeaderRelease;
+import io.swarmd.swarmctl.command.SwarmdCall;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -37,7 +34,7 @@ final class StoredStack {
   private final Map<String, Service> services = new LinkedHashMap<>();
   private final List<Network> networks;
   private final List<Node> nodes;
-  private final Optional<Set<Path>> allowedPaths;
+  private final Optional<GetRightsResponse> rights;
   private final List<String> externalSecrets;
   private final List<String> externalConfigs;
 
@@ -47,13 +44,14 @@ final class StoredStack {
     Pending<List<Secret>> secrets = Pending.start(() -> secrets(in, externalNames(project.secrets())));
     Pending<List<Config>> configs = Pending.start(() -> configs(in, externalNames(project.configs())));
     Pending<List<Node>> allNodes = Pending.start(() -> visibleNodes(in));
-    Pending<Optional<Set<Path>>> paths = Pending.start(() -> queryAllowedPaths(in));
+    Pending<Optional<GetRightsResponse>> ownRights =
+        Pending.start(() -> SwarmdCall.unlessDocker(() -> in.access().getRights(GetRightsRequest.getDefaultInstance())));
     // The invocation remembers the result.
     Pending.start(in::isOnManager);
     StackCommands.services(in, project.name()).forEach(service -> services.put(name(service), service));
     networks = allNetworks.get();
     nodes = allNodes.get();
-    allowedPaths = paths.get();
+    rights = ownRights.get();
     externalSecrets = secrets.get().stream().map(secret -> secret.getSpec().getAnnotations().getName()).toList();
     externalConfigs = configs.get().stream().map(config -> config.getSpec().getAnnotations().getName()).toList();
   }
@@ -62,13 +60,13 @@ final class StoredStack {
     return objects.values().stream().filter(FileObject::external).map(FileObject::name).toList();
   }
 
-  static List<Secret> secrets(Invocation in, List<String> names) {
+  private static List<Secret> secrets(Invocation in, List<String> names) {
     ListSecretsRequest.Builder request = ListSecretsRequest.newBuilder();
     request.getFiltersBuilder().addAllNames(names);
     return names.isEmpty() ? List.of() : in.control().listSecrets(request.build()).getSecretsList();
   }
 
-  static List<Config> configs(Invocation in, List<String> names) {
+  private static List<Config> configs(Invocation in, List<String> names) {
     ListConfigsRequest.Builder request = ListConfigsRequest.newBuilder();
     request.getFiltersBuilder().addAllNames(names);
     return names.isEmpty() ? List.of() : in.control().listConfigs(request.build()).getConfigsList();
@@ -85,20 +83,6 @@ final class StoredStack {
     }
   }
 
-  private static Optional<Set<Path>> queryAllowedPaths(Invocation in) {
-    try {
-      GetRightsResponse rights = in.access().getRights(GetRightsRequest.getDefaultInstance());
-      return rights.getAdmin() || rights.getTeamsCount() == 0 ? Optional.empty() : Optional.of(rights.getTeamsList().stream()
-          .flatMap(team -> team.getAllow().getMountsList().stream()).map(Path::of).collect(Collectors.toSet()));
-    } catch (StatusRuntimeException refused) {
-      if (refused.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
-        throw refused;
-      }
-      // These managers know no teams.
-      return Optional.empty();
-    }
-  }
-
   static String name(Service service) {
     return service.getSpec().getAnnotations().getName();
   }
@@ -110,11 +94,6 @@ final class StoredStack {
 
   Optional<Service> service(String name) {
     return Optional.ofNullable(services.get(name));
-  }
-
-  /** Those of all stacks. */
-  List<Network> networks() {
-    return networks;
   }
 
   boolean hasNetwork(String name) {
@@ -132,7 +111,12 @@ final class StoredStack {
 
   /** The paths that a member of a team may mount; empty for users who may mount all. */
   Optional<Set<Path>> allowedPaths() {
-    return allowedPaths;
+    return rights.filter(own -> !own.getAdmin() && own.getTeamsCount() > 0).map(own -> own.getTeamsList().stream()
+        .flatMap(team -> team.getAllow().getMountsList().stream()).map(Path::of).collect(Collectors.toSet()));
+  }
+
+  boolean hasDockerManager() {
+    return rights.isEmpty();
   }
 
   /** Empty for users who cannot see nodes. */
@@ -145,16 +129,11 @@ final class StoredStack {
   }
 
   boolean takesLargeUploads() {
-    return LeaderRelease.isKnownToAll(managers(), Upload.SINCE) && nodes.stream()
-        .anyMatch(node -> NodeRules.unpacksDirectories(node) && Upload.SINCE.isKnownTo(node.getDescription()));
+    return nodes.stream().anyMatch(NodeRules::unpacksDirectories);
   }
 
-  /** Why the cluster does not support packed directories. Users who cannot see nodes get the managers' error instead. */
-  Optional<String> whyNoDirectories() {
-    Optional<String> olderManager = new Need(Release.FOURTH, "that").rejection(managers());
-    if (olderManager.isEmpty() && !nodes.isEmpty() && nodes.stream().noneMatch(NodeRules::unpacksDirectories)) {
-      return Optional.of("no node has both swarmd and a Docker Engine");
-    }
-    return olderManager;
+  /** Whether no node can unpack a directory. Users who cannot see nodes get the managers' error instead. */
+  boolean takesNoDirectories() {
+    return !nodes.isEmpty() && !takesLargeUploads();
   }
 }

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Prints what the failure of a node would cost. Managers before 0.6 send no forecast. */
+/** Prints what the failure of a node would cost. */
 public final class LossReport {
 
   private static final int MAX_NODES = 5;

@@ -1,15 +1,14 @@
 package io.swarmd.swarmctl.status;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.swarmd.api.v1.ListStatusesRequest;
 import io.swarmd.api.v1.ListStatusesResponse;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Output;
+import io.swarmd.swarmctl.command.SwarmdCall;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -24,19 +23,12 @@ public final class ManagerStatuses {
     return in.statuses().withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS).listStatuses(request.build());
   }
 
-  /** Looks up by id. The status is empty if the manager computes none, as before 0.5. */
+  /** Looks up by id. The status is empty if the manager is Docker's. */
   public static Function<String, ObjectStatus> ofKind(Invocation in, String kind) {
     Map<String, ObjectStatus> byId = new HashMap<>();
-    try {
-      if (!in.on(Output.QUIET.name())) {
-        list(in, ListStatusesRequest.newBuilder().setKind(kind)).getStatusesList()
-            .forEach(status -> byId.put(status.getId(), status));
-      }
-    } catch (StatusRuntimeException failure) {
-      // Earlier releases reserve the calls that they do not know for admins.
-      if (!Set.of(Status.Code.UNIMPLEMENTED, Status.Code.PERMISSION_DENIED).contains(failure.getStatus().getCode())) {
-        throw failure;
-      }
+    if (!in.on(Output.QUIET.name())) {
+      SwarmdCall.unlessDocker(() -> list(in, ListStatusesRequest.newBuilder().setKind(kind)).getStatusesList()).orElse(List.of())
+          .forEach(status -> byId.put(status.getId(), status));
     }
     return id -> byId.getOrDefault(id, ObjectStatus.getDefaultInstance());
   }

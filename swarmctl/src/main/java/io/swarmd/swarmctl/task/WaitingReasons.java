@@ -1,6 +1,5 @@
 package io.swarmd.swarmctl.task;
 
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
@@ -9,6 +8,7 @@ import io.swarmd.api.v1.WaitingTask;
 import io.swarmd.swarmctl.command.FailureReason;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Output;
+import io.swarmd.swarmctl.command.SwarmdCall;
 import io.swarmd.swarmctl.text.NameList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,14 +42,13 @@ public final class WaitingReasons {
     if (waiting.isEmpty()) {
       return NONE;
     }
+    ExplainTasksRequest request = ExplainTasksRequest.newBuilder().addAllTaskIds(waiting).build();
     try {
-      return new WaitingReasons(in.waiting().withDeadlineAfter(SECONDS, TimeUnit.SECONDS)
-          .explainTasks(ExplainTasksRequest.newBuilder().addAllTaskIds(waiting).build()).getTasksList().stream()
-          .collect(Collectors.toMap(WaitingTask::getTaskId, why -> why)));
+      List<WaitingTask> reasons = SwarmdCall.unlessDocker(
+          () -> in.waiting().withDeadlineAfter(SECONDS, TimeUnit.SECONDS).explainTasks(request).getTasksList()).orElse(List.of());
+      return new WaitingReasons(reasons.stream().collect(Collectors.toMap(WaitingTask::getTaskId, why -> why)));
     } catch (StatusRuntimeException unanswered) {
-      if (unanswered.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
-        in.err().println("cannot determine why tasks are pending: " + FailureReason.of(unanswered.getStatus()));
-      }
+      in.err().println("cannot determine why tasks are pending: " + FailureReason.of(unanswered.getStatus()));
       return NONE;
     }
   }

@@ -2,7 +2,6 @@ package io.swarmd.swarmctl.usage;
 
 import com.google.protobuf.Message;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.swarmd.api.ListServiceStatusesResponse.ServiceStatus;
 import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Node;
@@ -25,7 +24,6 @@ import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.visibility.VisibleFields;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
-import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Output;
@@ -246,14 +244,7 @@ public final class TopCommands {
   }
 
   private static ListUsageResponse queryUsage(Invocation in, ListUsageRequest.Builder request) {
-    try {
-      return in.usage().withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS).listUsage(request.build());
-    } catch (StatusRuntimeException unanswered) {
-      if (unanswered.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-        throw new CommandException("no usage data: this manager or the leader runs an earlier release or is a Docker Engine");
-      }
-      throw unanswered;
-    }
+    return in.usage().withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS).listUsage(request.build());
   }
 
   /** An object that the leader omitted gets an entry with only its id. */

@@ -1,9 +1,7 @@
 package io.swarmd.swarmctl.volume;
 
 import io.swarmd.api.GetNodeRequest;
-import io.swarmd.api.ListServicesRequest;
 import io.swarmd.api.Node;
-import io.swarmd.api.Service;
 import io.swarmd.api.v1.ChangePlan;
 import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.api.v1.MoveHomesRequest;
@@ -11,14 +9,13 @@ import io.swarmd.api.v1.PlanDrainRequest;
 import io.swarmd.api.v1.PlanDrainResponse;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
-import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeNames;
-import io.swarmd.model.storage.DrainPlan;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Retry;
+import io.swarmd.swarmctl.command.SwarmdCall;
 import io.swarmd.swarmctl.command.UsageException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,19 +59,8 @@ public final class DrainedVolumes {
     }
     DrainedVolumes drain = new DrainedVolumes(in, node);
     PlanDrainRequest request = PlanDrainRequest.newBuilder().setNodeId(node.getId()).setMoveData(in.on(MOVE.name())).build();
-    drain.accept(LocalVolumes.plan(() -> in.localVolumes().planDrain(request), drain::planForOlderManager));
+    SwarmdCall.unlessDocker(() -> in.localVolumes().planDrain(request)).ifPresent(drain::accept);
     return drain;
-  }
-
-  private PlanDrainResponse planForOlderManager() {
-    List<LocalVolume> volumes = LocalVolumes.stored(in);
-    if (volumes.isEmpty()) {
-      return PlanDrainResponse.getDefaultInstance();
-    }
-    Map<String, Sticky> modes = in.control().listServices(ListServicesRequest.getDefaultInstance()).getServicesList().stream()
-        .collect(Collectors.toMap(Service::getId, service -> Sticky.of(service.getSpec())));
-    return new DrainPlan(node, volumes, user -> modes.getOrDefault(user.getServiceId(), Sticky.OFF))
-        .evacuation(in.on(MOVE.name()));
   }
 
   private void accept(PlanDrainResponse plan) {

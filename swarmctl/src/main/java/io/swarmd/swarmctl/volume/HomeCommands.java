@@ -7,7 +7,6 @@ import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.api.v1.RemoveLocalVolumeRequest;
 import io.swarmd.api.v1.SetHomeRequest;
 import io.swarmd.api.v1.VolumeStamp;
-import io.swarmd.model.feature.Need;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.sticky.VolumeNames;
@@ -23,7 +22,6 @@ import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.listing.Listing;
 import io.swarmd.swarmctl.lookup.Lookup;
 import io.swarmd.swarmctl.lookup.Objects;
-import io.swarmd.swarmctl.service.LeaderRelease;
 import io.swarmd.swarmctl.text.Columns;
 import java.time.Instant;
 import java.util.List;
@@ -81,8 +79,7 @@ public final class HomeCommands {
   }
 
   private static List<LocalVolumeRow> rows(Invocation in, Predicate<String> names) {
-    ListLocalVolumesResponse response = LocalVolumes.list(in, ListLocalVolumesRequest.newBuilder().setMeasure(true))
-        .orElse(ListLocalVolumesResponse.getDefaultInstance());
+    ListLocalVolumesResponse response = LocalVolumes.list(in, ListLocalVolumesRequest.newBuilder().setMeasure(true));
     List<LocalVolumeRow> rows = response.getVolumesList().stream().filter(volume -> names.test(volume.getName()))
         .flatMap(volume -> LocalVolumeRow.of(volume).stream()).toList();
     if (!rows.isEmpty() || in.on(LOCAL.name())) {
@@ -93,7 +90,6 @@ public final class HomeCommands {
   }
 
   private static void setHome(Invocation in) {
-    LeaderRelease.check(in, Need.VOLUME_HOMES);
     String name = in.arguments().getFirst();
     Node node = node(in, in.arguments().getLast());
     LocalVolume volume = LocalVolumes.measured(in, name).orElse(LocalVolume.getDefaultInstance());
@@ -139,7 +135,6 @@ public final class HomeCommands {
   }
 
   static void remove(Invocation in, LocalVolume volume) {
-    LeaderRelease.check(in, Need.VOLUME_HOMES);
     String nodeId = in.given(NODE.name()) ? node(in, in.text(NODE.name())).getId() : "";
     LocalVolume going = volume.toBuilder().clearCopies().addAllCopies(volume.getCopiesList().stream()
         .filter(copy -> nodeId.isEmpty() || copy.getNodeId().equals(nodeId)).toList()).build();

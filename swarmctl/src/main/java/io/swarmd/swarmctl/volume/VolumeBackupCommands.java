@@ -6,8 +6,6 @@ import io.swarmd.api.v1.VolumeBackupRequest;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.backup.VolumeBackup;
-import io.swarmd.model.feature.Need;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
@@ -16,7 +14,6 @@ import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Output;
 import io.swarmd.swarmctl.listing.Listing;
-import io.swarmd.swarmctl.service.LeaderRelease;
 import java.time.Instant;
 import java.util.List;
 
@@ -26,9 +23,6 @@ final class VolumeBackupCommands {
   static final Flag TARGET = Flag.text("--target", "backup target; defaults to the one in the volume's labels, or the only one");
   static final Flag FORCE = Flag.toggle("--force", "-f", "do not prompt for confirmation");
   static final ArgumentRule ONE = ArgumentRule.one("volume name missing", "the command takes exactly 1 argument");
-
-  private static final Need CANCEL = new Need(Release.FIFTH, "cancelling a backup or restore");
-  private static final Need ACCEPT = new Need(Release.FIFTH, "accepting a change in backups");
 
   private record Row(BackupSnapshot backup, String swarmId) {
 
@@ -63,8 +57,7 @@ final class VolumeBackupCommands {
   static Command backup() {
     return Command.of("backup", "Back up a local volume now, and wait for completion", "<volume name>", ONE, List.of(TARGET),
         in -> {
-          VolumeRun run = LeaderRelease.call(in, Need.BACKUPS,
-              () -> in.volumeBackups().backUpVolume(request(in).setTarget(in.text(TARGET.name())).build()));
+          VolumeRun run = in.volumeBackups().backUpVolume(request(in).setTarget(in.text(TARGET.name())).build());
           VolumeRunWatch.awaitBackup(in, in.argument(), run);
         });
   }
@@ -79,7 +72,7 @@ final class VolumeBackupCommands {
 
   static Command cancel() {
     return Command.of("cancel", "Cancel the backup or restore of a local volume", "<volume name>", ONE, List.of(), in -> {
-      VolumeRun run = LeaderRelease.call(in, CANCEL, () -> in.volumeBackups().cancelVolumeRun(request(in).build()));
+      VolumeRun run = in.volumeBackups().cancelVolumeRun(request(in).build());
       VolumeRun ended = VolumeRunWatch.result(VolumeRunWatch.awaitEnd(in, in.argument(), run), run);
       String subject = "the " + VolumeBackup.kind(run) + " of volume " + in.argument();
       if (ended.getError().isEmpty()) {
@@ -92,7 +85,7 @@ final class VolumeBackupCommands {
   static Command accept() {
     return Command.of("accept", "Accept that a local volume shrank or was replaced, so that its backups expire again",
         "<volume name>", ONE, List.of(), in -> {
-          LeaderRelease.call(in, ACCEPT, () -> in.volumeBackups().acceptVolumeBackups(request(in).build()));
+          in.volumeBackups().acceptVolumeBackups(request(in).build());
           in.out().println("old backups of volume " + in.argument() + " expire again after its next backup");
         });
   }
@@ -102,7 +95,7 @@ final class VolumeBackupCommands {
   }
 
   static ListVolumeBackupsResponse list(Invocation in, VolumeBackupRequest.Builder request) {
-    return LeaderRelease.call(in, Need.BACKUPS, () -> in.volumeBackups().listVolumeBackups(request.build()));
+    return in.volumeBackups().listVolumeBackups(request.build());
   }
 
   static Instant time(BackupSnapshot snapshot) {

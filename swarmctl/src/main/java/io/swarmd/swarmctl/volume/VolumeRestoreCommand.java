@@ -16,7 +16,6 @@ import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.backup.VolumeBackup;
-import io.swarmd.model.feature.Need;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.sticky.VolumeNames;
@@ -26,7 +25,6 @@ import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.lookup.Names;
-import io.swarmd.swarmctl.service.LeaderRelease;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +69,7 @@ final class VolumeRestoreCommand {
   /**
    * A time selects another swarm's backup only if there are no others.
    *
-   * @param at empty for the leader's choice; one before 0.5 makes none
+   * @param at empty for the leader's choice
    */
   static Optional<BackupSnapshot> choose(ListVolumeBackupsResponse all, Optional<String> at) {
     if (at.isEmpty() && all.hasNoLatest() && all.getSnapshotsCount() > 0) {
@@ -84,7 +82,7 @@ final class VolumeRestoreCommand {
   }
 
   private static boolean isForeign(BackupSnapshot snapshot, ListVolumeBackupsResponse all) {
-    return !all.getSwarmId().isEmpty() && SnapshotTags.isForeign(snapshot, all.getSwarmId());
+    return SnapshotTags.isForeign(snapshot, all.getSwarmId());
   }
 
   private static void restore(Invocation in) {
@@ -97,9 +95,6 @@ final class VolumeRestoreCommand {
     }
     VolumeBackupRequest.Builder request = request(in).setTarget(in.text(TARGET.name())).setSourceVolume(in.text(FROM.name()));
     ListVolumeBackupsResponse all = list(in, request);
-    if (in.given(FROM.name()) && all.getSwarmId().isEmpty()) {
-      throw new CommandException(FROM.name() + " needs a newer swarmd on the leader");
-    }
     BackupSnapshot snapshot = choose(all, at).orElseThrow(() -> new CommandException("target " + all.getTarget() + " has no "
         + (all.getSnapshotsCount() == 0 ? "" : "such ") + "backup of volume " + source));
     if (isForeign(snapshot, all)) {
@@ -173,8 +168,7 @@ final class VolumeRestoreCommand {
     in.confirm(FORCE, "This stops the tasks of volume " + in.argument()
         + ", and puts back its files from " + (in.given(FROM.name()) ? in.text(FROM.name()) : "before the last restore")
         + ". The current files are kept for a day.", "nothing was changed");
-    VolumeRun run = LeaderRelease.call(in, Need.UNDO_RESTORE,
-        () -> in.volumeBackups().undoVolumeRestore(request(in).setSourceVolume(in.text(FROM.name())).build()));
+    VolumeRun run = in.volumeBackups().undoVolumeRestore(request(in).setSourceVolume(in.text(FROM.name())).build());
     in.out().println(restored(in, VolumeRunWatch.awaitSuccess(in, in.argument(), run)) + " has its previous files again");
   }
 }

@@ -1,8 +1,6 @@
 package io.swarmd.swarmctl.watch;
 
 import com.google.protobuf.Timestamp;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.swarmd.api.v1.HistoryEvent;
 import io.swarmd.api.v1.HistoryGrpc;
 import io.swarmd.api.v1.HistoryScope;
@@ -12,7 +10,6 @@ import io.swarmd.model.history.EventType;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
-import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Output;
@@ -103,18 +100,11 @@ public final class EventsCommand {
     HistoryGrpc.HistoryBlockingStub history = in.history();
     ListEventsRequest.Builder next = request.toBuilder();
     List<HistoryEvent> events = new ArrayList<>();
-    try {
-      do {
-        ListEventsResponse page = history.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS).listEvents(next.build());
-        events.addAll(page.getEventsList());
-        next.setPageToken(page.getNextPageToken());
-      } while (!next.getPageToken().isEmpty());
-    } catch (StatusRuntimeException failure) {
-      if (failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-        throw new CommandException("no history: this manager runs an earlier release or is a Docker Engine");
-      }
-      throw failure;
-    }
+    do {
+      ListEventsResponse page = history.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS).listEvents(next.build());
+      events.addAll(page.getEventsList());
+      next.setPageToken(page.getNextPageToken());
+    } while (!next.getPageToken().isEmpty());
     return events;
   }
 }

@@ -14,7 +14,7 @@ class CheckResultTest {
   }
 
   @Test
-  void jsonAndTheTextOfTheFifthReleaseMeanTheSame() {
+  void problemsAreShownWithTheirFix() {
     CheckResult json = CheckResult.of(failed("""
         {"level":"OK","subject":"Engine","text":"Docker","fix":"","peer":""}
         {"level":"WARN","subject":"nodes","text":"overlay traffic does not get to 1.0.0.31 and back","fix":"a","peer":"1.0.0.31"}
@@ -27,7 +27,6 @@ class CheckResultTest {
                          Fix: b
         """;
 
-    assertThat(CheckResult.ofFifthRelease(failed("ok    Engine     Docker\n" + text + "Error: 1 check failed"))).isEqualTo(json);
     assertThat(json.lines()).isEqualTo(text.lines().toList());
     assertThat(json.cannotReach(IpAddress.parse("1.0.0.31").orElseThrow())).isTrue();
     assertThat(json.cannotReach(IpAddress.parse("1.0.0.3").orElseThrow())).isFalse();

@@ -34,15 +34,15 @@ class PackageUploadTest {
 
   @Test
   void takesTheNewestOfEachArchitecture() throws IOException {
-    deb("0.5.9_amd64");
+    deb("0.95.9_amd64");
     deb("0.4.1_riscv64");
-    List<Path> newest = List.of(deb("0.5.10_amd64"), deb("0.5.1_arm64"));
+    List<Path> newest = List.of(deb("0.95.10_amd64"), deb("0.95.1_arm64"));
     assertThat(ServerPackage.at(directory)).extracting(ServerPackage::path).isEqualTo(newest);
   }
 
   @Test
   void rejectsDamagedFiles() throws IOException {
-    Path file = deb("0.5.1_amd64");
+    Path file = deb("0.95.1_amd64");
     Files.writeString(directory.resolve("SHA256SUMS"), "00  " + file.getFileName() + "\r\n");
     assertThatThrownBy(() -> ServerPackage.at(file)).hasMessageContaining("does not match its checksum");
     Files.writeString(file, "<html>");
@@ -51,7 +51,7 @@ class PackageUploadTest {
 
   @Test
   void theCopyIsVerifiedAndArgumentsStayText() throws IOException {
-    ServerPackage file = ServerPackage.at(deb("0.5.1_amd64")).getFirst();
+    ServerPackage file = ServerPackage.at(deb("0.95.1_amd64")).getFirst();
     try (RemoteShell shell = shell("uploads")) {
       shell.upload(file);
       assertThat(shell.call("reply", "text", "it's \"$HOME\" \\").text("text")).isEqualTo("it's \"$HOME\" \\");
@@ -64,14 +64,14 @@ class PackageUploadTest {
   @Test
   void aDamagedPackageIsNamed() throws IOException {
     try (RemoteShell shell = shell("uploads")) {
-      shell.upload(ServerPackage.at(deb("0.5.1_amd64")).getFirst());
+      shell.upload(ServerPackage.at(deb("0.95.1_amd64")).getFirst());
       assertThatThrownBy(() -> shell.call("verify_package", "my.deb")).hasMessageStartingWith("my.deb is incomplete or damaged");
     }
   }
 
   @Test
   void aPackageThatCannotBeStoredIsNotReadAsCommands() throws IOException {
-    ServerPackage file = ServerPackage.at(deb("0.5.1_amd64")).getFirst();
+    ServerPackage file = ServerPackage.at(deb("0.95.1_amd64")).getFirst();
     try (RemoteShell shell = shell("missing/uploads")) {
       assertThatThrownBy(() -> shell.upload(file)).hasMessageContaining("cannot create").hasMessageNotContaining("executed");
     }

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PlannerTest {
 
-  private static final ServerPackage DEB = new ServerPackage(Path.of("new.deb"), "0.5.10", "amd64", 1, "");
+  private static final ServerPackage DEB = new ServerPackage(Path.of("new.deb"), "0.95.10", "amd64", 1, "");
   private static final OptionalInt DEFAULT = OptionalInt.empty();
 
   private SwarmFacts swarm = SwarmFacts.NONE;
@@ -101,14 +101,14 @@ class PlannerTest {
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
       distribution=ubuntu 24.04                             | install docker.io, swarmd; join
-      missing=;version=0.5.9                                | install swarmd (replaces 0.5.9); join
-      missing=;version=0.10.1                               | join
-      missing=;version=0.10.1;free-mib=1                    | join
+      missing=;version=0.95.9                               | install swarmd (replaces 0.95.9); join
+      missing=;version=0.100.1                              | join
+      missing=;version=0.100.1;free-mib=1                   | join
       free-mib=1150,-                                       | install docker.io, swarmd; join
-      missing=restic;version=0.5.1;distribution=rhel 9      | join
-      missing=;version=0.5.10;user=pat;firewall=ufw         | add pat to the group docker; allow the nodes in ufw; join
-      missing=;version=0.5.10;user=pat;docker-group=ann,pat | join
-      missing=;version=0.6;state=error;unfinished=join ours | repeat the unfinished join""")
+      missing=restic;version=0.95.1;distribution=rhel 9     | join
+      missing=;version=0.95.10;user=pat;firewall=ufw        | add pat to the group docker; allow the nodes in ufw; join
+      missing=;version=0.95.10;user=pat;docker-group=ann,pat | join
+      missing=;version=0.96;state=error;unfinished=join ours | repeat the unfinished join""")
   void plansOnlyWhatIsMissing(String facts, String changes) {
     swarmOf(1, 1);
     assertThat(String.join("; ", planner(machine(2, facts)).add(DEFAULT).machines().getFirst().changes(Founding.CREATE)))

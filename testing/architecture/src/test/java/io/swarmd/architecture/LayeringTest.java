@@ -72,10 +72,9 @@ class LayeringTest {
           .should().dependOnClassesThat()
           .resideInAnyPackage(packagesOf(Stream.of("routes", "backups", "alerts", "history", "stacks")));
 
-  /** The two classes of swarmctl read errors of calls to older managers, which are no statuses. */
   @ArchTest static final ArchRule onlyTheAdapterSearchesStatusesForPhrases =
       noClasses().that()
-          .haveNameNotMatching(".*\\.(reason\\.(LegacyStatuses|ReasonCode)|swarmctl\\..*(OlderManagerDeploy|LocalVolumes))")
+          .haveNameNotMatching(".*\\.reason\\.(LegacyStatuses|ReasonCode)")
           .should().accessTargetWhere(JavaAccess.Predicates.targetOwner(JavaClass.Predicates.simpleName("ReasonCode"))
               .and(JavaAccess.Predicates.target(nameMatching("isIn"))))
           .because("code branches on TaskReason, UpdateReason and RunningMessage, so that messages can change");

@@ -3,8 +3,6 @@ package io.swarmd.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.swarmd.faults.check.HistoryChecker;
-import io.swarmd.faults.check.Violation;
 import io.swarmd.faults.cluster.ManagerProcess;
 import io.swarmd.faults.cluster.Network;
 import io.swarmd.faults.cluster.Polling;
@@ -12,11 +10,8 @@ import io.swarmd.faults.fault.Fault;
 import io.swarmd.faults.history.Answer;
 import io.swarmd.faults.history.History;
 import io.swarmd.model.reason.ReasonCode;
-import io.swarmd.model.release.Release;
-import io.swarmd.testtools.program.ReleasedBuild;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -39,21 +34,6 @@ class ForwardedWritesSoakTest {
       });
 
   private static final int MAX_ROUNDS = 15;
-
-  @Test
-  void checkerRejectsTheRepeatedWritesOfTheFifthRelease() throws IOException, InterruptedException {
-    try (FaultRun run = FaultRun.start("repeating", 3, 1, ReleasedBuild.program(Release.FIFTH.commit(), "swarmd"))) {
-      ANSWERS_LOST.missing(run.managers()).ifPresent(missing -> assumeTrue(false, missing));
-      List<Violation> found = List.of();
-      for (int round = 0; round < MAX_ROUNDS && found.isEmpty(); round++) {
-        run.inject(ANSWERS_LOST);
-        found = HistoryChecker.check(run.check(_ -> true)).stream().filter(violation ->
-            violation.kind() == Violation.Kind.APPLIED_BUT_REFUSED && ReasonCode.OUT_OF_SEQUENCE.isIn(violation.text())).toList();
-      }
-      System.out.println(found);
-      assertThat(found).isNotEmpty();
-    }
-  }
 
   @Test
   void appliedWriteWithoutAnswerHasAnUnknownOutcome() throws IOException {

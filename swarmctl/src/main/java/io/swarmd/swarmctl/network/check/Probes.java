@@ -8,7 +8,6 @@ import io.swarmd.api.v1.FromTask;
 import io.swarmd.api.v1.NetworkProbe;
 import io.swarmd.api.v1.NetworkProbeResult;
 import io.swarmd.api.v1.OpenConnection;
-import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.FailureReason;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.reach.TaskConnection;
@@ -75,12 +74,7 @@ final class Probes {
   }
 
   private static String reason(Status status) {
-    return switch (status.getCode()) {
-      // An earlier release does not know this connection type, and reports a missing target.
-      case INVALID_ARGUMENT -> throw new CommandException(
-          "this manager runs an earlier release of swarmd, which cannot test networks: upgrade it, or use another manager");
-      case DEADLINE_EXCEEDED -> "no answer within " + TIMEOUT.toSeconds() + " s";
-      default -> FailureReason.of(status);
-    };
+    return status.getCode() == Status.Code.DEADLINE_EXCEEDED ? "no answer within " + TIMEOUT.toSeconds() + " s"
+        : FailureReason.of(status);
   }
 }

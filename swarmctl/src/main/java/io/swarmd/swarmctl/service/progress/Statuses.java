@@ -36,7 +36,7 @@ public final class Statuses {
     return statuses;
   }
 
-  /** Managers of SwarmKit, and of older releases, count tasks that ran on a node when it went down. */
+  /** Managers of SwarmKit count tasks that ran on a node when it went down. */
   private static void recount(
       Invocation in, List<Service> services, Set<String> down, Map<String, ServiceStatus> statuses) {
     // For jobs, managers count only the current iteration.

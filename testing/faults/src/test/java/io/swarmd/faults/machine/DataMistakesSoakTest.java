@@ -41,7 +41,7 @@ class DataMistakesSoakTest {
   @Timeout(1800)
   static void install(@TempDir Path directory) throws IOException, InterruptedException {
     Machine.prepare();
-    Path released = Machine.deb(ReleasedBuild.program(Release.FOURTH.commit(), "swarmd").root(), "released");
+    Path released = Machine.deb(ReleasedBuild.program(Release.PREVIOUS.commit(), "swarmd").root(), "released");
     for (Machine machine : MACHINES) {
       machine.switchOn();
       machine.feed(Path.of("/usr/bin/restic"), "install /dev/stdin /usr/bin/restic");
@@ -87,7 +87,7 @@ class DataMistakesSoakTest {
 
   @Test
   @Order(0)
-  void upgradeAdoptsVolumesAndBackups() {
+  void upgradeKeepsVolumesAndBackups() {
     PostgresStack stack = start("old", NAMED);
     backUp(stack, 3);
     String task = MANAGER.run(stack.task("ID"));

@@ -109,9 +109,9 @@ class MaintenanceSoakTest {
 
   @Test
   @Order(1)
-  void oneServerOfTheFifthReleaseServesTheShop(@TempDir Path directory) throws IOException, InterruptedException {
+  void oneServerOfThePreviousReleaseServesTheShop(@TempDir Path directory) throws IOException, InterruptedException {
     Machine.prepare();
-    Laptop.pack(ReleasedBuild.program(Release.FIFTH.commit(), "swarmd").root(), directory);
+    Laptop.pack(ReleasedBuild.program(Release.PREVIOUS.commit(), "swarmd").root(), directory);
     Laptop.start(directory.toString());
     type("tar -xzf swarmctl_*.tar.gz; swarmctl cluster create --yes root@m1");
     Laptop.prepareShop(server("m1").address());
@@ -140,12 +140,12 @@ class MaintenanceSoakTest {
     try (Stream<Path> files = Files.list(directory)) {
       files.forEach(file -> LAPTOP.feed(file, "runuser -u me -- tee ~me/" + file.getFileName() + " > /dev/null"));
     }
-    assertThat(fails("tar -xzf swarmctl_*.tar.gz; swarmctl cluster upgrade --yes"))
-        .contains("no ssh address is known for", "swarmctl cluster create");
+    type("tar -xzf swarmctl_*.tar.gz");
 
     assertThat(type(PAGE.block("cluster create"))).contains("for ssh://root@m1");
 
-    assertThat(fails("swarmctl node reboot --yes m2")).contains("needs a newer swarmd");
+    assertThat(type("swarmctl node reboot --dry-run m2")).contains("Reboot m2");
+    assertThat(fails("cd shop; swarmctl stack deploy shop")).contains("finish the upgrade");
     assertThat(fails("swarmctl cluster upgrade")).contains("install swarmd_" + Release.CURRENT, "add --yes");
   }
 
@@ -191,6 +191,10 @@ class MaintenanceSoakTest {
   @Order(6)
   void dockerRestartsUnderItsTasks() {
     String tasks = type(TASKS);
+    // As if the Engines had been installed by hand.
+    ALL.forEach(name -> server(name).run("echo '{\"live-restore\": false}' > /etc/docker/daemon.json; systemctl reload docker"));
+    ALL.forEach(name -> server(name).awaitSuccess("docker -c default info | grep 'Live Restore Enabled: false'"));
+    ALL.forEach(name -> server(name).run("rm /etc/docker/daemon.json"));
     assertThat(server("m1").attempt("swarmd check").text()).contains("live-restore is off");
     withoutFailedRequests(ALL, () -> ALL.forEach(name ->
         type((PAGE.block("live-restore") + PAGE.block("restart docker")).replace("m1", name))));

@@ -24,6 +24,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -226,13 +228,16 @@ class VolumeBackupsSoakTest {
   void backupsContinueThroughAnUpgrade(boolean managerFirst) throws Exception {
     Machine.needPrograms();
     Tools.need("restic");
-    BuiltProgram released = ReleasedBuild.program(Release.FOURTH.commit(), "swarmd");
+    BuiltProgram released = ReleasedBuild.program(Release.PREVIOUS.commit(), "swarmd");
     machines = MachineSwarm.builder().managers(1).workers(1).program(released)
         .executor(TaskExecutor.containersOfInstalledEngine()).start();
     swarmctl("node", "pause", "m1").orFail();
     swarmctl("backup", "target", "add", "attic", "node:m1:" + kept.resolve("attic")).orFail();
     swarmctl("cluster", "backups", "--now").orFail();
-    deployFiles("10m");
+    List<String> deploy = new ArrayList<>(ReleasedBuild.program(Release.PREVIOUS.commit(), "swarmctl").command());
+    Collections.addAll(deploy, "--socket", machines.running().socket().toString());
+    Collections.addAll(deploy, filesDeploy("10m"));
+    Output.of(machines.running().machine().command(deploy), new byte[0], LONG).orFail();
     onFiles("echo saved > rows");
     swarmctl("volume", "backup", "shop_files").orFail();
     String first = backups("shop_files").getFirst();
@@ -255,12 +260,17 @@ class VolumeBackupsSoakTest {
   }
 
   private void deployFiles(String maxDowntime) throws IOException {
-    swarmctl("stack", "deploy", "--wait", "--resolve-image", "never", "-c", Files.writeString(kept.resolve("compose.yaml"), """
+    swarmctl(filesDeploy(maxDowntime)).orFail();
+  }
+
+  private String[] filesDeploy(String maxDowntime) throws IOException {
+    Path file = Files.writeString(kept.resolve("compose.yaml"), """
         services:
           db: {image: %s, command: [sleep, "9999"], stop_grace_period: 0s, volumes: ["files:/data"]}
         volumes:
           files: {labels: {swarmd.backup: "%s", swarmd.backup.keep: "1", swarmd.backup.max-downtime: %s}}
-        """.formatted(PythonImage.NAME, NEVER, maxDowntime)).toString(), "shop").orFail();
+        """.formatted(PythonImage.NAME, NEVER, maxDowntime));
+    return new String[] {"stack", "deploy", "--wait", "--resolve-image", "never", "-c", file.toString(), "shop"};
   }
 
   private String onFiles(String line) {

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each kind of connection of docs/operate/connect.md, with a real sshd, real Engines and the real docker CLI. */
 class RemoteClientTest {
@@ -49,7 +48,7 @@ class RemoteClientTest {
 
     Machine old = site.machine("old");
     site.startSshd(old);
-    site.startSwarmd(old, ReleasedBuild.program(Release.FOURTH.commit(), "swarmd"), "");
+    site.startSwarmd(old, ReleasedBuild.program(Release.PREVIOUS.commit(), "swarmd"), "");
     site.run(old, SWARM + "init --advertise-addr $old").orFail();
 
     onLaptop("""
@@ -110,13 +109,9 @@ class RemoteClientTest {
     site.awaitSuccess(site.laptop, "! grep -l 'dial-stdi[o]' /proc/[0-9]*/cmdline");
   }
 
-  static List<Release> releasesWithClientArchive() {
-    return Release.released().stream().filter(release -> !release.isBefore(Release.FIFTH)).toList();
-  }
-
-  @ParameterizedTest
-  @MethodSource("releasesWithClientArchive")
-  void aReleasedClientWorks(Release release) throws IOException, InterruptedException {
+  @Test
+  void theClientOfThePreviousReleaseWorks() throws IOException, InterruptedException {
+    Release release = Release.PREVIOUS;
     String client = "CI=true PATH=" + site.unpackClient(ReleasedBuild.program(release.commit(), "swarmctl")) + ":$PATH ";
     assertThat(onLaptop(client + "swarmctl version")).contains(" " + release + ".");
 
@@ -189,14 +184,18 @@ class RemoteClientTest {
         swarmctl -H ssh://$m1 stack deploy -c many.yaml -c own.yaml many""");
 
     assertThat(Integer.parseInt(onManager(logins))).isEqualTo(before + 1);
-    onLaptop("swarmctl -H ssh://$old stack deploy -c many.yaml many");
   }
 
   @Test
-  void changesNothingIfAnOlderManagerLacksTheImage() {
+  void aManagerOfThePreviousReleaseIsMaintainedButGetsNoDeploy() {
     assertThat(failure(PROJECT + "echo 1 | tee version > note; swarmctl -s /run/old.sock stack deploy shop"))
-        .contains("no node has the image shop-web:", "0.5", "Nothing was changed");
+        .contains("finish the upgrade of old");
     assertThat(onLaptop("docker -c old service ls; docker -c old network ls")).doesNotContain("shop");
+
+    for (String command : List.of("service ls", "volume ls", "route ls", "cluster backups", "cluster backup -o old.backup")) {
+      onLaptop("swarmctl --context old " + command);
+    }
+    assertThat(onLaptop("swarmctl --context old status --format json || [ $? = 1 ]")).startsWith("{");
   }
 
   @Test
