@@ -10,7 +10,6 @@ import io.swarmd.model.text.VisibleText;
 import io.swarmd.routes.certificate.CertificateStatus;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import io.swarmd.store.route.RouteHost;
 import io.swarmd.store.route.RouteTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,9 +54,7 @@ final class DeployAdvice {
       warnings.add(ports.getDetail());
     }
     for (Route route : routes) {
-      RouteHost host = table.hosts().get(route.host());
-      warnings.addAll(route.users().isEmpty() ? List.of() : host.warnings());
-      warnings.addAll(CertificateStatus.warnings(host));
+      warnings.addAll(CertificateStatus.warnings(table.hosts().get(route.host())));
     }
     if (isFirstOrder(routes, table, view)) {
       warnings.add(

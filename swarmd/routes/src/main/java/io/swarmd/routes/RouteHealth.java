@@ -97,10 +97,6 @@ public final class RouteHealth {
       return withProblem(status, ReasonCode.ROUTE_NOT_SERVED, ReasonCode.ROUTE_NOT_SERVED + entry.problem());
     }
     status.addAllWarnings(table.warnings(entry.service()));
-    // Other paths may belong to users who must not learn about the password file.
-    if (!route.users().isEmpty()) {
-      status.addAllWarnings(table.hosts().get(route.host()).warnings());
-    }
     if (table.isReleased(route)) {
       status.addWarnings(route.name() + " was removed from the service, and is served until the stack deploy is complete");
     }

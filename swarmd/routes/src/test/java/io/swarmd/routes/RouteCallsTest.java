@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What managers accept as a route. */
 class RouteCallsTest {
@@ -133,6 +134,16 @@ class RouteCallsTest {
         .hasMessageContaining("may not use the secret");
     create("shop_web", "a.shop.example");
     assertThat(table().served()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"zL4yEcLFUVjIM", "$$apr1$$LJqgzUfl$$wzKtaVnAzMfN5y8DOdssC/", "{SSHA}mKVD6hreJ59IoaTixveowdbFQiEabcde",
+      "$pbkdf2-sha256$29000$N2bMWWutlXJuzRkDwJjzXg", "staff:939e7578ed9e3c518a452acee763bce9"})
+  void rejectsPasswordThatMayBeAnUnsupportedHash(String password) {
+    secret("people", "bob:tea\nann:" + password);
+
+    assertThatThrownBy(() -> create("web", "a.test users=people")).hasMessageContaining("unsupported hash in line 2")
+        .hasMessageNotContaining(password);
   }
 
   @Test

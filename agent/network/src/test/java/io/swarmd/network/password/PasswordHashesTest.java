@@ -20,7 +20,7 @@ class PasswordHashesTest {
       "$1$.n3QjQrT$Ib0Ma/Ph9X3xojnat/R5u/"})
   void matchesOnlyItsPassword(String hash) {
     assertThat(Passwords.read(("ann:" + hash + "\r\n").getBytes(StandardCharsets.UTF_16)))
-        .isEqualTo(new Passwords(List.of(), List.of("ann:" + hash), List.of()));
+        .isEqualTo(new Passwords(List.of(), List.of("ann:" + hash)));
     assertThat(List.of(PASSWORD, "", "tea:1", hash, "x".repeat(30_000)))
         .filteredOn(password -> PasswordHashes.matches(hash, password.getBytes(StandardCharsets.UTF_8)))
         .containsExactly(PASSWORD);

@@ -7,16 +7,17 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.ObjIntConsumer;
 import java.util.regex.Pattern;
 
 /**
- * The content of a {@code users=} secret: lines {@code name:password}, or those of an htpasswd file. Warnings and exception
- * messages continue a sentence that begins with the secret's name, and have nothing of its content. Pure.
+ * The content of a {@code users=} secret: lines {@code name:password}, or those of an htpasswd file. Exception messages
+ * continue a sentence that begins with the secret's name, and have nothing of its content. Pure.
  *
  * @param logins for each plain password, the digest of the header that a client sends for it
  * @param hashedUsers lines {@code name:hash}
  */
-public record Passwords(List<String> logins, List<String> hashedUsers, List<String> warnings) {
+public record Passwords(List<String> logins, List<String> hashedUsers) {
 
   private static final int MAX_USERS = 1000;
   private static final Pattern HASH_PREFIX = Pattern.compile("\\$(apr1|2[aby]?|[156])\\$|\\{SHA}");
@@ -29,36 +30,58 @@ public record Passwords(List<String> logins, List<String> hashedUsers, List<Stri
       "\\$6\\$(rounds=[1-9]\\d{3,5}\\$)?[./\\p{Alnum}]{1,16}\\$[./\\p{Alnum}]{86}",
       "\\{SHA}[+/\\p{Alnum}]{27}="));
 
-  /** DES, other schemes, and dollar signs doubled for Compose. Each could also be a password. */
-  private static final Pattern OTHER_HASH = Pattern.compile("[./\\p{Alnum}]{12}[.26AEIMQUYcgkosw]|(\\$+\\w+\\$|\\{\\w+}).{20,}");
+  /** Other schemes, dollar signs doubled for Compose, and the lines of htdigest. */
+  private static final Pattern OTHER_HASH = Pattern.compile("(\\$+[\\w-]+\\$|\\{[\\w-]+}).{20,}|[^:]+:\\p{XDigit}{32}");
 
-  /** @throws IllegalArgumentException if a line is invalid, or there is none */
+  /** Many real passwords of 13 characters match too. */
+  private static final Pattern DES_HASH = Pattern.compile("[./\\p{Alnum}]{12}[.26AEIMQUYcgkosw]");
+
+  /**
+   * Reads a secret that a route already uses. A line with an unsupported hash admits nobody.
+   *
+   * @throws IllegalArgumentException if a line is invalid, or there is none
+   */
   public static Passwords read(byte[] data) {
     List<String> logins = new ArrayList<>();
     List<String> hashedUsers = new ArrayList<>();
-    List<String> warnings = new ArrayList<>();
-    List<String> lines = SavedText.of(data).lines().map(String::strip).toList();
-    for (int number = 1; number <= lines.size(); number++) {
-      String line = lines.get(number - 1);
-      if (line.isEmpty() || line.startsWith("#")) {
-        continue;
-      }
-      Route.require(line.matches("[^:]+:.+"), "is not name:password in line " + number);
+    forEachUser(data, (line, number) -> {
       if (HASH_PREFIX.matcher(password(line)).lookingAt()) {
         Route.require(isHashed(line), "has an invalid hash in line " + number
             + ": create it with \"htpasswd -nB NAME\", with a cost of at most 14");
         hashedUsers.add(line);
-      } else {
+      } else if (!OTHER_HASH.matcher(password(line)).matches()) {
         logins.add(digest(line));
       }
-      if (warnings.isEmpty() && !isHashed(line) && OTHER_HASH.matcher(password(line)).matches()) {
-        warnings.add("may have an unsupported hash in line " + number
-            + ", which is used as a plain password: create hashes with \"htpasswd -nB NAME\"");
-      }
-    }
+    });
     int users = logins.size() + hashedUsers.size();
     Route.require(users > 0 && users <= MAX_USERS, "needs 1 to " + MAX_USERS + " lines name:password, and has " + users);
-    return new Passwords(List.copyOf(logins), List.copyOf(hashedUsers), List.copyOf(warnings));
+    return new Passwords(List.copyOf(logins), List.copyOf(hashedUsers));
+  }
+
+  /**
+   * Checks a secret before a route gets it.
+   *
+   * @throws IllegalArgumentException as {@link #read} does, and for a password that looks like an unsupported hash
+   */
+  public static void check(byte[] data) {
+    forEachUser(data, (line, number) -> {
+      String password = password(line);
+      boolean looksHashed = OTHER_HASH.matcher(password).matches() || DES_HASH.matcher(password).matches();
+      Route.require(!looksHashed || HASH_PREFIX.matcher(password).lookingAt(),
+          "has what looks like an unsupported hash in line " + number + ": create the line with \"htpasswd -nB NAME\"");
+    });
+    var _ = read(data);
+  }
+
+  private static void forEachUser(byte[] data, ObjIntConsumer<String> lineAndNumber) {
+    List<String> lines = SavedText.of(data).lines().map(String::strip).toList();
+    for (int number = 1; number <= lines.size(); number++) {
+      String line = lines.get(number - 1);
+      if (!line.isEmpty() && !line.startsWith("#")) {
+        Route.require(line.matches("[^:]+:.+"), "is not name:password in line " + number);
+        lineAndNumber.accept(line, number);
+      }
+    }
   }
 
   /** Whether the line has a name, and a hash that proxies can verify. */

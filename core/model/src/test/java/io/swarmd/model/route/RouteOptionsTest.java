@@ -66,12 +66,9 @@ class RouteOptionsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"zL4yEcLFUVjIM", "$$apr1$$LJqgzUfl$$wzKtaVnAzMfN5y8DOdssC/", "{SSHA}mKVD6hreJ59IoaTixveowdbFQiEabcde"})
-  void warnsOfPasswordThatLooksLikeAnUnsupportedHash(String password) {
-    Passwords read = Passwords.read(("bob:tea\nann:" + password).getBytes(StandardCharsets.UTF_8));
-
-    assertThat(read.logins()).hasSize(2);
-    assertThat(read.warnings()).singleElement().asString().contains("line 2").doesNotContain(password);
+  @CsvSource({"'{SSHA}mKVD6hreJ59IoaTixveowdbFQiEabcde', 1", "mysecretwords, 2"})
+  void storedHashIsNoPassword(String password, int logins) {
+    assertThat(Passwords.read(("bob:tea\nann:" + password).getBytes(StandardCharsets.UTF_8)).logins()).hasSize(logins);
   }
 
   @ParameterizedTest

@@ -133,10 +133,8 @@ final class HostRules {
     RouteAccess.Builder access = RouteAccess.newBuilder();
     root.map(Route::options).ifPresent(given -> access.addAllAllowed(given.allowed()).addAllHashedUsers(given.hashedUsers()));
     passwords.ifPresent(file -> access.addAllLogins(file.logins()).addAllHashedUsers(file.hashedUsers()));
-    List<String> warnings = passwords.stream().flatMap(file -> file.warnings().stream())
-        .map(warning -> "secret " + root.orElseThrow().users() + " " + warning).toList();
     boolean hsts = Stream.concat(root.stream(), paths.stream().map(Entry::route)).anyMatch(route -> route.options().hsts());
     Optional<Secret> certificate = paths.stream().flatMap(path -> secret(path.route().cert()).stream()).findFirst();
-    return new RouteHost(name, List.copyOf(paths), access.build(), warnings, hsts, certificate, wildcard);
+    return new RouteHost(name, List.copyOf(paths), access.build(), hsts, certificate, wildcard);
   }
 }

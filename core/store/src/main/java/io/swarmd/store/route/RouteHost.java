@@ -19,11 +19,10 @@ import java.util.Optional;
  *
  * @param paths its served routes; never empty
  * @param access the default instance if everybody may use it
- * @param warnings about its password file
  * @param certificate the secret of its {@code cert=}
  * @param wildcard the wildcard host whose certificate it may use
  */
-public record RouteHost(String name, List<RouteTable.Entry> paths, RouteAccess access, List<String> warnings, boolean hsts,
+public record RouteHost(String name, List<RouteTable.Entry> paths, RouteAccess access, boolean hsts,
     Optional<Secret> certificate, Optional<String> wildcard) {
 
   public boolean hasTls() {

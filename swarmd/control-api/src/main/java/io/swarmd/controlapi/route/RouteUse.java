@@ -155,6 +155,9 @@ public final class RouteUse {
     String name = secret.getSpec().getAnnotations().getName();
     byte[] data = secret.getSpec().getData().toByteArray();
     try {
+      if (name.equalsIgnoreCase(route.users())) {
+        Passwords.check(data);
+      }
       if (name.equalsIgnoreCase(route.users()) && !Passwords.read(data).hashedUsers().isEmpty()) {
         UpgradeGate.rejection(all, Need.HASHED_PASSWORDS).ifPresent(why -> {
           throw Refusal.failedPrecondition(why);
