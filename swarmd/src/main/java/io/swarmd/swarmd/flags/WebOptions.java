@@ -93,7 +93,7 @@ public final class WebOptions {
         missing.add("--tlscert and --tlskey");
       }
       if (passwordFile == null && !login && !requiresCertificates(tls)) {
-        missing.add("--web-password-file (or --tlsverify with --tlscacert)");
+        missing.add("--web-password-file (or --web-tlscacert)");
       }
       if (!missing.isEmpty()) {
         throw new InvalidOption("--listen-web: other machines can reach " + address + ": add " + String.join(", and ", missing));

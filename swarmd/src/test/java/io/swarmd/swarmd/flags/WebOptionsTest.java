@@ -58,10 +58,10 @@ class WebOptionsTest {
   void publicAddressNeedsTlsAndAuthentication() throws IOException {
     Path password = Files.writeString(directory.resolve("password"), "long enough");
     String others = "--listen-web: other machines can reach 0.0.0.0:8443: add ";
-    assertRejected(others + "--tlscert and --tlskey, and --web-password-file (or --tlsverify with --tlscacert)",
+    assertRejected(others + "--tlscert and --tlskey, and --web-password-file (or --web-tlscacert)",
         "--listen-web", "0.0.0.0:8443");
     assertRejected(others + "--tlscert and --tlskey", "--listen-web", "0.0.0.0:8443", "--web-password-file", password.toString());
-    assertRejected(others + "--web-password-file (or --tlsverify with --tlscacert)",
+    assertRejected(others + "--web-password-file (or --web-tlscacert)",
         "--listen-web", "0.0.0.0:8443", "--tlscert", "cert.pem", "--tlskey", "key.pem", "--tlsverify");
   }
 
