@@ -21,6 +21,7 @@ import io.swarmd.model.image.ImageName;
 import io.swarmd.model.image.PullFailureKind;
 import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.image.ResolvedImages;
+import io.swarmd.model.image.UnknownOrigin;
 import io.swarmd.model.mount.DeclaredVolumes;
 import io.swarmd.model.node.ExecutorFailure;
 import io.swarmd.model.node.NetworkCarrier;
@@ -207,25 +208,36 @@ public final class NodeImageLookup implements ImageLookup {
         return result(byId(own)).thenApply(Resolution::of);
       }
       return queryRegistry(container.getImage()).thenCompose(response -> {
-        RegistryAnswer answer = response.orElse(RegistryAnswer.getDefaultInstance());
-        if (!answer.getDigest().isEmpty()) {
-          return CompletableFuture.completedFuture(ofRegistry(answer.getDigest(), own, running));
+        String digest = response.map(RegistryAnswer::getDigest).orElse("");
+        if (digest.isEmpty()) {
+          return afterFailedLookup(response, own, running);
         }
-        // Empty for a node that queries no registries, such as one with Podman.
-        String failure = response.isEmpty() ? "the registry did not respond in time" : answer.getError();
-        CompletableFuture<Boolean> keeps = running.isEmpty() || failure.isEmpty() ? CompletableFuture.completedFuture(false)
-            : isFromRegistry(running.get(), isDenied(answer));
-        return keeps.thenCompose(isKept -> isKept ? CompletableFuture.completedFuture(keep(running.get(), failure))
-            : resolveWithoutRegistry(own, !answer.getError().isEmpty(), failure));
+        return UnknownOrigin.mayBeOwnBuild(container.getImage(), own) && !own.getId().equals(digest)
+            ? buildOrRegistry(digest, own, running) : result(byDigest(digest)).thenApply(Resolution::of);
       });
     }
 
-    /** If the Engine does not know where its image came from, that may be a build which should have come first. */
-    private Resolution ofRegistry(String digest, ImageDescription own, Optional<String> running) {
-      Resolution resolution = Resolution.of(Optional.of(byDigest(digest)));
-      boolean mayHideBuild = own.getOriginUnknown() && !own.getTaggedBySwarmd() && ImageName.of(container.getImage()).isPlain()
-          && !own.getId().equals(digest) && running.filter(image -> image.endsWith(own.getId())).isEmpty();
-      return mayHideBuild ? resolution.withWarning(ImageFallback.toRegistry(spec)) : resolution;
+    /** The id of an image of unknown origin is its digest, which the registry knows if the image is only an outdated pull. */
+    private CompletableFuture<Resolution> buildOrRegistry(String digest, ImageDescription own, Optional<String> running) {
+      return registryQuery(container.getImage() + "@" + own.getId(), ALL_NODES_TIMEOUT).query(firstNodeId, nodes)
+          .thenApply(Optional::of).exceptionally(_ -> Optional.empty()).thenCompose(response -> {
+            if (response.filter(Search::isDenied).isPresent()) {
+              return result(byId(own)).thenApply(Resolution::of);
+            }
+            boolean wasPulled = response.filter(answer -> !answer.getDigest().isEmpty()).isPresent();
+            return wasPulled ? result(byDigest(digest)).thenApply(Resolution::of) : afterFailedLookup(response, own, running);
+          });
+    }
+
+    private CompletableFuture<Resolution> afterFailedLookup(Optional<RegistryAnswer> response, ImageDescription own,
+        Optional<String> running) {
+      RegistryAnswer answer = response.orElse(RegistryAnswer.getDefaultInstance());
+      // Empty for a node that queries no registries, such as one with Podman.
+      String failure = response.isEmpty() ? "the registry did not respond in time" : answer.getError();
+      CompletableFuture<Boolean> keeps = running.isEmpty() || failure.isEmpty() ? CompletableFuture.completedFuture(false)
+          : isFromRegistry(running.get(), isDenied(answer));
+      return keeps.thenCompose(isKept -> isKept ? CompletableFuture.completedFuture(keep(running.get(), failure))
+          : resolveWithoutRegistry(own, !answer.getError().isEmpty(), failure));
     }
 
     /** A digest that a client wrote into the spec may be that of a build, which the next build must replace. */

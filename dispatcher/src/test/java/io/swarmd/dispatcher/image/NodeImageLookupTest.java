@@ -192,8 +192,21 @@ class NodeImageLookupTest {
 
     registryResponds("n1");
     assertThat(warning(TAG)).isEmpty();
-    nodes.put("n1", "redis", ScriptedNodes.image("loaded", true, 1).toBuilder().setOriginUnknown(true).build());
-    assertThat(warning("redis")).contains("differs from the manager's");
+  }
+
+  @Test
+  void anImageOfUnknownOriginIsABuildIfTheRegistryLacksItsDigest() {
+    registryResponds("n1");
+    nodes.put("n1", "redis", ScriptedNodes.image("here", true, 1).toBuilder().setOriginUnknown(true).build());
+    assertThat(resolution(spec("redis"))).as("an outdated pull").isEqualTo("redis:latest@sha256:pushed");
+    assertThat(warning("redis")).isEmpty();
+
+    RegistryAnswer.Builder refusal = RegistryAnswer.newBuilder().setError("refused");
+    nodes.registryByReference.put("redis@sha256:id-here", refusal.setReason("DENIED").build());
+    assertThat(resolution(spec("redis"))).isEqualTo("sha256:id-here");
+
+    nodes.registryByReference.put("redis@sha256:id-here", refusal.setReason("LIMIT").build());
+    assertThat(resolution(spec("redis"))).as("as if the first lookup had failed").isEqualTo("sha256:id-here");
   }
 
   @Test

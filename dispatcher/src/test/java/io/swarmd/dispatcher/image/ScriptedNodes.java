@@ -29,6 +29,8 @@ final class ScriptedNodes implements ImageCalls {
   final Set<String> away = new HashSet<>();
   /** The registry's response per node. Other nodes get none. */
   final Map<String, RegistryAnswer> registry = new HashMap<>();
+  /** The responses that differ from that, by reference. */
+  final Map<String, RegistryAnswer> registryByReference = new HashMap<>();
 
   /** An image with the same id on each node that has it. */
   static ImageDescription image(String name, boolean fromRegistry, long created) {
@@ -62,7 +64,8 @@ final class ScriptedNodes implements ImageCalls {
       }
       case REGISTRY -> {
         calls.add("registry " + nodeId);
-        yield registry.containsKey(nodeId) ? CompletableFuture.completedFuture(registry.get(nodeId).toByteString())
+        RegistryAnswer answer = registryByReference.getOrDefault(call.getRegistry().getReference(), registry.get(nodeId));
+        yield answer != null ? CompletableFuture.completedFuture(answer.toByteString())
             : CompletableFuture.failedFuture(Status.DEADLINE_EXCEEDED.asRuntimeException());
       }
       case PERMIT -> {

@@ -17,11 +17,6 @@ public final class ImageFallback {
         + registryError;
   }
 
-  public static String toRegistry(ServiceSpec spec) {
-    return service(spec) + " uses the registry's " + tag(spec) + ", which differs from the manager's: "
-        + "if you built or loaded that one, give it another name";
-  }
-
   private static String service(ServiceSpec spec) {
     return "service " + spec.getAnnotations().getName();
   }

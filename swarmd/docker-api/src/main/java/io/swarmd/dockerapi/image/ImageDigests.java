@@ -17,6 +17,7 @@ import io.swarmd.dockerapi.swarm.NodeLife;
 import io.swarmd.model.image.ImageName;
 import io.swarmd.model.image.PullFailureKind;
 import io.swarmd.model.image.ResolvedImages;
+import io.swarmd.model.image.UnknownOrigin;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -68,20 +69,38 @@ public final class ImageDigests {
   private Reply find(Call call) {
     String name = call.variable("name");
     // The Engine alone does not know of images that came from a registry through another node.
-    Optional<ImageDescription> own = !ImageName.of(name).isPlain() ? Optional.empty()
-        : findOnNodes(name, node.standing().nodeId()).filter(image -> !image.getFromRegistry() && !image.getTaggedBySwarmd());
-    if (own.isPresent()) {
-      return reply(own.get(), Optional.empty());
+    Optional<ImageDescription> here = ImageName.of(name).isPlain() ? findOnNodes(name, node.standing().nodeId())
+        : Optional.empty();
+    if (here.filter(image -> !image.getFromRegistry() && !image.getTaggedBySwarmd()).isPresent()) {
+      return reply(here.get(), Optional.empty());
     }
     CompletableFuture<Optional<Reply>> registry = CompletableFuture.supplyAsync(
-        () -> queryRegistry(call, name), Thread::startVirtualThread);
+        () -> queryRegistry(call, call.target(), name), Thread::startVirtualThread);
     // Users cannot push to a plain name, so a build with such a name need not wait for a slow registry.
     CompletableFuture<Optional<Reply>> awaited = !ImageName.of(name).isPlain() ? registry
         : registry.copy().completeOnTimeout(Optional.empty(), registryTimeout.toMillis(), TimeUnit.MILLISECONDS);
     Optional<Reply> answer = awaited.exceptionally(refused -> Optional.empty()).join();
+    if (here.isPresent() && answer.isPresent() && hidesBuild(call, answer.get(), here.get())) {
+      return reply(here.get(), Optional.empty());
+    }
     Optional<String> registryError = answer.filter(_ -> !ImageName.of(name).isPlain()).map(ImageDigests::message);
     return answer.filter(ImageDigests::isFound).or(() -> findBuild(name, answer).map(build -> reply(build, registryError)))
         .or(() -> awaitRegistry(registry)).orElseThrow(() -> Failure.notFound("this node cannot query a registry for " + name));
+  }
+
+  /** An image of unknown origin is a build if the registry has its name, but not its digest. */
+  private boolean hidesBuild(Call call, Reply answer, ImageDescription own) {
+    String name = call.variable("name");
+    if (!isFound(answer) || !UnknownOrigin.mayBeOwnBuild(name, own) || digest(answer).equals(own.getId())) {
+      return false;
+    }
+    String target = call.target().replaceFirst("/json(\\?.*)?$", "@" + own.getId() + "/json");
+    Optional<Reply> byDigest = queryRegistry(call, target, name).filter(reply -> !isFound(reply));
+    if (byDigest.isPresent() && !isDenied(byDigest.get())) {
+      // The client then sends the tag, which the manager resolves.
+      throw new Failure(status(byDigest.get()), message(byDigest.get()));
+    }
+    return byDigest.isPresent();
   }
 
   /**
@@ -110,13 +129,13 @@ public final class ImageDigests {
   }
 
   /** Tries the swarm's credentials, which may have expired, then the client's. Empty if the registry was not queried. */
-  private Optional<Reply> queryRegistry(Call call, String name) {
+  private Optional<Reply> queryRegistry(Call call, String target, String name) {
     Optional<String> ofSwarm = node.registryLogin(name);
     Optional<String> ofClient = call.header("X-Registry-Auth");
-    Optional<Reply> first = engine.askRegistry(call.target(), ofSwarm.or(() -> ofClient));
+    Optional<Reply> first = engine.askRegistry(target, ofSwarm.or(() -> ofClient));
     boolean isDenied = first.filter(ImageDigests::isDenied).isPresent();
     // Podman lacks this endpoint.
-    return (isDenied && ofSwarm.isPresent() && ofClient.isPresent() ? engine.askRegistry(call.target(), ofClient) : first)
+    return (isDenied && ofSwarm.isPresent() && ofClient.isPresent() ? engine.askRegistry(target, ofClient) : first)
         .filter(reply -> !(status(reply) == 404 && message(reply).matches("Path .* is not supported")));
   }
 
@@ -126,6 +145,10 @@ public final class ImageDigests {
 
   private static String message(Reply reply) {
     return reply instanceof Reply.Json json ? json.body().path("message").asText() : "";
+  }
+
+  private static String digest(Reply reply) {
+    return reply instanceof Reply.Json json ? json.body().at("/Descriptor/digest").asText() : "";
   }
 
   /** The reply is from this node's own Engine. */

@@ -342,6 +342,17 @@ class ImageDigestsTest {
   }
 
   @Test
+  void anImageOfUnknownOriginIsABuildIfTheRegistryLacksItsDigest() throws IOException {
+    registry.put("redis:7", "sha256:new");
+    onNodes.put("m1/redis:7", ImageDescription.newBuilder().setId("sha256:here").setDigest("sha256:here").setFromRegistry(true)
+        .setOriginUnknown(true).build());
+    assertThat(find("redis:7")).contains("sha256:here");
+
+    registry.put("redis:7@sha256:here", "sha256:here");
+    assertThat(find("redis:7")).as("an outdated pull").contains("sha256:new");
+  }
+
+  @Test
   void theClientsLoginIsTriedWhenTheClustersHasExpired() throws IOException {
     registry.put("private/web:1", "sha256:new");
     failures.add(new Failure(403, "denied: your authorization token has expired"));
