@@ -73,8 +73,7 @@ final class ProxyHealth {
 
   /** Why nodes that should run a proxy cannot. */
   static List<String> obstacles(StoreView view) {
-    ServiceConstraints constraints = ServiceConstraints.of(RouteTable.proxy(view).map(Service::getSpec)
-        .orElseGet(() -> RouteProxy.spec(RouteTable.settings(view))).getTask());
+    ServiceConstraints constraints = ServiceConstraints.of(RouteTable.proxySpec(view).getTask());
     List<Node> nodes = view.all(Table.NODE).stream().filter(NodeFitness::holdsGlobalTasks).filter(constraints::met).toList();
     if (nodes.isEmpty() && LastProxy.onDrainedNodes(view).findAny().isEmpty()) {
       return List.of("no active node can run a proxy: activate a manager, or choose other nodes with \"docker service "

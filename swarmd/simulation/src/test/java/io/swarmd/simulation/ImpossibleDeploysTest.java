@@ -3,14 +3,18 @@ package io.swarmd.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.Mount;
+import io.swarmd.api.NodeDescription;
 import io.swarmd.api.PortConfig;
 import io.swarmd.api.Resources;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.DeployFailure.Reason;
 import io.swarmd.api.v1.StackRevision;
+import io.swarmd.model.node.NetworkLabels;
+import io.swarmd.model.route.HaproxyInstallation;
 import io.swarmd.simulation.DeployedStack.Program;
 import io.swarmd.store.Table;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -104,6 +108,38 @@ class ImpossibleDeploysTest {
     assertChangesNothing("room for 0 of its 1 task", other, reserve(worker("worker", 2), most));
     assertChangesNothing("room for 0 of its 1 task", other, publishOnHost(worker("worker", 2)));
     assertThat(shop.deploy(worker("other", 2), reserve(worker("worker", 2), most)).getGood()).isTrue();
+  }
+
+  @Test
+  void routesNeedANodeWithHaproxy() {
+    installHaproxy("2.4.22");
+
+    StackRevision revision = shop.deploy(shop.spec("web", 1, Program.GOOD));
+
+    assertThat(revision.getFailure().getMessage()).startsWith("service shop_web is unreachable: routes need HAProxy 2.6");
+    assertThat(shop.starts()).isEmpty();
+    assertThat(shop.deploy(worker("worker", 1)).getGood()).isTrue();
+    installHaproxy("2.6.12");
+    assertThat(shop.deploy(shop.spec("web", 1, Program.GOOD)).getGood()).isTrue();
+  }
+
+  @Test
+  void routesNeedANodeWithTheirPorts() {
+    report(machine -> machine.toBuilder()
+        .setEngine(machine.getEngine().toBuilder().putLabels(NetworkLabels.PORTS_BUSY, "80/tcp")).build());
+
+    assertThat(shop.deploy(shop.spec("web", 1, Program.GOOD)).getFailure().getMessage())
+        .startsWith("service shop_web is unreachable: its routes need a proxy, and no node can publish port 80/tcp");
+  }
+
+  private void installHaproxy(String version) {
+    report(new HaproxyInstallation(version, "ubuntu 22.04")::addTo);
+  }
+
+  private void report(UnaryOperator<NodeDescription> change) {
+    shop.swarm.cluster.workers()
+        .forEach(worker -> worker.machine().changeHardware(change.apply(worker.machine().describe().join())));
+    shop.advance(30);
   }
 
   @Test

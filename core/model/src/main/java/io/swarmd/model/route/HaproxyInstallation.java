@@ -36,6 +36,11 @@ public record HaproxyInstallation(String version, String distribution) {
         engine.getLabelsOrDefault(DISTRIBUTION_LABEL, "")).problem("node " + NodeName.of(node));
   }
 
+  /** False for a node that has not looked for HAProxy. One that has also reports its distribution. */
+  public static boolean isKnownToLack(Node node) {
+    return node.getDescription().getEngine().containsLabels(DISTRIBUTION_LABEL) && problemOf(node).isPresent();
+  }
+
   public NodeDescription addTo(NodeDescription node) {
     EngineDescription.Builder engine = node.getEngine().toBuilder();
     if (!version.isEmpty()) {

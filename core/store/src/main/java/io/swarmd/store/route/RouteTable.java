@@ -174,6 +174,11 @@ public final class RouteTable {
     return view.byName(Table.SERVICE, RouteProxy.NAME).stream().filter(service -> RouteProxy.is(labels(service))).findFirst();
   }
 
+  /** The spec of the proxy service, or the one that the first route would create. */
+  public static ServiceSpec proxySpec(StoreView view) {
+    return proxy(view).map(Service::getSpec).orElseGet(() -> RouteProxy.spec(settings(view)));
+  }
+
   private static Annotations labels(Service service) {
     return service.getSpec().getAnnotations();
   }

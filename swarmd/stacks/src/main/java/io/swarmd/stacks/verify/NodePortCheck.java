@@ -14,7 +14,7 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Fails a deploy if no node can take a published port of a service (docs/reference/data-plane.md, 4.3). */
+/** Fails a deploy if no node can take a published port of a service, or serve its routes (docs/reference/data-plane.md, 4.3). */
 public final class NodePortCheck {
 
   /** The program that has the port may be stopping. Nodes try again every 2 s. */
@@ -29,11 +29,13 @@ public final class NodePortCheck {
 
   /** What the nodes' reports show now. Nodes report only ports that are already published, and their tunnel's. */
   public static Optional<DeployFailure> failure(ServiceSpec spec, StoreView view) {
-    if (spec.getEndpoint().getPortsCount() == 0 || !VolumeWriter.isActive(spec)) {
+    if (!VolumeWriter.isActive(spec)) {
       return Optional.empty();
     }
     String name = Specs.name(spec);
-    return UnavailablePorts.onAllNodes(spec, view.all(Table.NODE), EnumSet.allOf(UnavailablePorts.Holder.class))
+    Optional<String> ofPorts = spec.getEndpoint().getPortsCount() == 0 ? Optional.empty()
+        : UnavailablePorts.onAllNodes(spec, view.all(Table.NODE), EnumSet.allOf(UnavailablePorts.Holder.class));
+    return ofPorts.or(() -> ProxyCheck.obstacle(spec, view))
         .map(why -> DeployFailure.newBuilder().setReason(DeployFailure.Reason.NOT_CONVERGED).setService(name)
             .setMessage("service " + name + " is unreachable: " + why).build());
   }
@@ -41,7 +43,7 @@ public final class NodePortCheck {
   /** For a service whose tasks run. Empty if some node has each of its ports. */
   Optional<Verdict> untilReady(ServiceTasks tasks, Instant now) {
     return afterReady(tasks, now).<Verdict>map(Verdict.Failed::new)
-        .or(() -> deadline.map(_ -> new Verdict.Waiting("waiting, as a published port is in use on all nodes")));
+        .or(() -> deadline.map(_ -> new Verdict.Waiting("waiting, as no node can take a published port or run a proxy")));
   }
 
   /** The new ports of versions that overlap are published only with the switch of the traffic. */
