@@ -6,10 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarmd.api.ListClustersRequest;
 import io.swarmd.api.ListNodesRequest;
 import io.swarmd.api.Node;
+import io.swarmd.api.NodeRole;
+import io.swarmd.ca.bootstrap.ClusterSettings;
+import io.swarmd.ca.bootstrap.FirstObjects;
 import io.swarmd.identity.file.StateDirectory;
+import io.swarmd.identity.remote.KnownManager;
+import io.swarmd.takeover.EngineFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,6 +74,28 @@ class OneTimeFlagsTest {
       reboot(restored, flags);
       await().until(restored::hasExited);
       assertThat(base.resolve("r1.log")).content().contains("Error: --restore " + backup + " was used before");
+    }
+  }
+
+  @Test
+  void takeOverDoesNotBlockTheNextStart() throws Exception {
+    try (Daemon m1 = new Daemon(base, "m1")) {
+      EngineFiles engine = new EngineFiles(base.resolve("docker"), "thecluster", new KnownManager("old", m1.address()));
+      Node.Builder manager = Node.newBuilder().setId("old").setRole(NodeRole.MANAGER);
+      manager.getSpecBuilder().setDesiredRole(NodeRole.MANAGER);
+      engine.create(FirstObjects.cluster("thecluster", engine.ca(), ClusterSettings.defaults(), new SecureRandom()))
+          .create(manager.build());
+      String flag = "--take-over " + engine.directory();
+      reboot(m1, flag);
+      awaitManagers(m1, 1);
+      Files.move(engine.directory(), base.resolve("before"));
+
+      reboot(m1, flag);
+
+      awaitManagers(m1, 1);
+      assertThat(m1.control().listClusters(ListClustersRequest.getDefaultInstance()).getClusters(0).getId())
+          .isEqualTo("thecluster");
+      assertThat(base.resolve("m1.log")).content().contains("ignoring " + flag);
     }
   }
 
