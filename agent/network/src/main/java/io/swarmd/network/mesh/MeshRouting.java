@@ -39,12 +39,14 @@ final class MeshRouting {
   private final NetworkNamespace node;
   private final ForwardChain firewall;
   private final DockerTable dockerTable;
+  private final TransitFilter transit;
   private Set<String> hairpinPorts = Set.of();
 
   MeshRouting(NetworkNamespace node, Function<List<String>, Optional<String>> commandRunner) {
     this.node = node;
     this.firewall = new ForwardChain(commandRunner);
     this.dockerTable = new DockerTable();
+    this.transit = new TransitFilter(node);
   }
 
   /**
@@ -68,7 +70,10 @@ final class MeshRouting {
       missing.add("the routes to other nodes");
     }
     enableHairpin(gateways);
-    if (Forwarding.enable(node, present, gateways.links(), topology.self().isPresent())) {
+    if (transit.restore(present)) {
+      missing.add("the rules against transit traffic");
+    }
+    if (Forwarding.enable(node, transit, present, gateways.links(), topology.self().isPresent())) {
       missing.add("IP forwarding");
     }
     firewall.allow(gateways.links());
@@ -102,6 +107,7 @@ final class MeshRouting {
   void erase() {
     firewall.erase();
     dockerTable.erase();
+    transit.erase();
   }
 
   /** Returns a message about firewall rules that may drop traffic to published ports, or an empty string. */
@@ -275,7 +281,8 @@ final class MeshRouting {
      * @param ingress whether the node has its interface in the ingress network
      * @return whether forwarding was off
      */
-    static boolean enable(NetworkNamespace node, Collection<KernelObject> present, Set<String> gateways, boolean ingress) {
+    static boolean enable(NetworkNamespace node, TransitFilter transit, Collection<KernelObject> present, Set<String> gateways,
+        boolean ingress) {
       Set<String> links = new HashSet<>(gateways);
       if (ingress) {
         links.add(Mesh.INGRESS_LINK);
@@ -284,10 +291,14 @@ final class MeshRouting {
         return false;
       }
       boolean wasOff = node.setting(IPV4).equals("0");
+      if (wasOff) {
+        transit.separate(Family.IPV4, present, gateways);
+      }
       node.set(IPV4, "1");
       keepHalfClosedConnections(node);
       if (node.setting(IPV6).equals("0")) {
         wasOff = true;
+        transit.separate(Family.IPV6, present, gateways);
         present.stream().filter(Link.class::isInstance).forEach(link -> keepRouter(node, ((Link) link).name()));
         node.set(IPV6, "1");
       }
