@@ -3,7 +3,6 @@ package io.swarmd.membership;
 import io.swarmd.api.Cluster;
 import io.swarmd.api.HealthCheckResponse.ServingStatus;
 import io.swarmd.api.Node;
-import io.swarmd.api.NodeDescription;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
@@ -17,13 +16,14 @@ import io.swarmd.loop.FailureCause;
 import io.swarmd.membership.MembershipException.Reason;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.release.Release;
+import io.swarmd.model.release.UnfinishedUpgrade;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Index;
 import io.swarmd.store.Store;
 import io.swarmd.store.Table;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.group.ManagerGroup.Member;
-import io.swarmd.store.release.UpgradeGate;
+import io.swarmd.store.release.SwarmRelease;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -88,46 +88,32 @@ public final class Membership implements AutoCloseable {
     return join(nodeId, address, remoteAddress, Release.CURRENT);
   }
 
-  /** The same for a node of any release. A new manager is refused if it is too old for what the swarm has used. */
+  /** The same for a node of any release. A new manager needs the leader's release, and a known one the swarm's. */
   public CompletableFuture<Long> join(String nodeId, String address, String remoteAddress, Release release) {
     return inTurn(() -> {
       requireLeader();
       requireManager(nodeId);
       String reachable = JoinAddress.of(address, remoteAddress);
       Optional<Member> known = group.members().stream().filter(m -> m.nodeId().equals(nodeId)).findFirst();
-      known.flatMap(_ -> UpgradeGate.rejectionUnderPolicy(store.view(), release)).ifPresent(why -> {
-        throw new MembershipException(Reason.TOO_OLD, "this node cannot be a manager: " + why);
-      });
+      if (known.isPresent() && release.isBefore(SwarmRelease.of(store.view()))) {
+        throw tooOld(release, "");
+      }
+      if (known.isEmpty() && release.isBefore(Release.CURRENT)) {
+        turnAway(nodeId);
+        throw tooOld(release, ", or join with the worker token");
+      }
       known.ifPresent(member -> pendingIds.remove(nodeId));
       if (known.filter(member -> member.address().equals(reachable)).isPresent()) {
         return CompletableFuture.completedFuture(known.get().raftId());
       }
-      return probed(reachable).thenComposeAsync(healthy -> known.isPresent()
-          ? moved(known.get(), reachable)
-          : admitted(nodeId, release).thenComposeAsync(_ -> added(nodeId, reachable), loop), loop);
+      return probed(reachable).thenComposeAsync(healthy -> known.isPresent() ? moved(known.get(), reachable)
+          : added(nodeId, reachable), loop);
     });
   }
 
-  /** Checks the node's release and stores it in one transaction, so that nothing newer is written in between. */
-  private CompletableFuture<Void> admitted(String nodeId, Release requested) {
-    if (!requested.isBefore(Release.CURRENT)) {
-      return CompletableFuture.completedFuture(null);
-    }
-    return store.update(tx -> {
-      Optional<Node> node = tx.get(Table.NODE, nodeId);
-      // Only a description shows the difference between the first two releases. A promoted worker has one.
-      Release release = node.flatMap(known -> Release.of(known.getDescription()))
-          .filter(described -> requested.equals(Release.FIRST) && described.equals(Release.SECOND)).orElse(requested);
-      Optional<String> refusal = UpgradeGate.rejectionAsManager(tx, release);
-      if (refusal.isEmpty()) {
-        node.filter(known -> !known.hasDescription()).ifPresent(known -> tx.update(Table.NODE, known.toBuilder()
-            .setDescription(NodeDescription.newBuilder().setCanManage(true).setRelease(release.number())).build()));
-      }
-      return refusal;
-    }).thenAccept(refusal -> refusal.ifPresent(why -> {
-      turnAway(nodeId);
-      throw new MembershipException(Reason.TOO_OLD, "this node cannot be a manager: " + why + ", or join with the worker token");
-    }));
+  private static MembershipException tooOld(Release release, String alternative) {
+    return new MembershipException(Reason.TOO_OLD,
+        "this node cannot be a manager: " + UnfinishedUpgrade.ofNewManager(release) + alternative);
   }
 
   /**

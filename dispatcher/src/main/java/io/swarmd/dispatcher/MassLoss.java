@@ -3,10 +3,8 @@ package io.swarmd.dispatcher;
 import io.swarmd.api.Node;
 import io.swarmd.dispatcher.write.WriteQueue;
 import io.swarmd.loop.Timer;
-import io.swarmd.model.release.Release;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
-import io.swarmd.store.release.UpgradeGate;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -58,9 +56,6 @@ final class MassLoss {
 
   /** Whether to hold the tasks of a connected node that has just gone down and left the registry. */
   boolean holds(String nodeId, Duration period) {
-    if (!UpgradeGate.isOpen(context.store().view(), Release.FIFTH)) {
-      return false;
-    }
     long now = context.environment().monotonicNanos();
     recentlyDown.put(nodeId, now);
     Count count = lastCount.filter(last -> now - last.validUntil() < 0).orElseGet(() -> count(now, period));

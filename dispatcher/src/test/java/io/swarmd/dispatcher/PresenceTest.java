@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Timestamp;
 import io.swarmd.api.Node;
-import io.swarmd.api.NodeRole;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.SessionMessage;
 import io.swarmd.api.TaskState;
@@ -18,8 +17,6 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Heartbeats, and when a node counts as ready, unknown or down. */
 class PresenceTest {
@@ -55,12 +52,8 @@ class PresenceTest {
     }
   }
 
-  @ParameterizedTest
-  @CsvSource({"4, false", "5, true"})
-  void nodesAreSilentAndHeldOnlyIfAllManagersKnowThat(int release, boolean expected) {
-    Node.Builder manager = Samples.node("m2", NodeStatus.State.READY).toBuilder().setRole(NodeRole.MANAGER);
-    manager.getDescriptionBuilder().setCanManage(true).setRelease(release);
-    fixture.commit(manager.build());
+  @Test
+  void manyNodesThatFallSilentTogetherAreHeld() {
     List<String> workers = IntStream.range(0, 40).mapToObj(number -> "w" + number).toList();
     for (String worker : workers) {
       fixture.commit(Samples.node(worker, NodeStatus.State.READY));
@@ -70,7 +63,7 @@ class PresenceTest {
     fixture.environment.runFor(Duration.ofSeconds(17));
 
     assertThat(workers).map(fixture::status).allMatch(status ->
-        status.getState() == NodeStatus.State.DOWN && status.getSilent() == expected && status.getHeld() == expected);
+        status.getState() == NodeStatus.State.DOWN && status.getSilent() && status.getHeld());
   }
 
   @Test

@@ -11,9 +11,6 @@ import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.swarmd.api.ControlGrpc;
 import io.swarmd.api.CreateSecretRequest;
-import io.swarmd.api.DispatcherGrpc;
-import io.swarmd.api.NodeDescription;
-import io.swarmd.api.SessionRequest;
 import io.swarmd.api.WatchActionKind;
 import io.swarmd.api.WatchGrpc;
 import io.swarmd.api.WatchMessage;
@@ -58,10 +55,6 @@ class AuditedManagerTest {
       Channel root = lone.control;
       Channel alice = as("alice", root);
       Channel erin = as("erin", root);
-      SessionRequest knowing =
-          SessionRequest.newBuilder().setDescription(NodeDescription.newBuilder().setKnowsTeams(true)).build();
-      await().atMost(WAIT_TIMEOUT).ignoreExceptions()
-          .until(() -> DispatcherGrpc.newBlockingStub(root).session(knowing).hasNext());
       await().atMost(WAIT_TIMEOUT).ignoreExceptions().untilAsserted(() -> AccessGrpc.newBlockingStub(root)
           .applyPolicy(ApplyPolicyRequest.newBuilder().setPolicy(AccessPolicy.newBuilder().addAdmins("erin")
               .addTeams(Team.newBuilder().setName("shop").addMembers("alice").addStacks("shop"))).build()));

@@ -16,9 +16,7 @@ import io.swarmd.api.DispatcherGrpc;
 import io.swarmd.api.IssueNodeCertificateRequest;
 import io.swarmd.api.ListClustersRequest;
 import io.swarmd.api.NodeCAGrpc;
-import io.swarmd.api.NodeDescription;
 import io.swarmd.api.RemoveNodeRequest;
-import io.swarmd.api.SessionRequest;
 import io.swarmd.api.v1.AccessGrpc;
 import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.ApplyPolicyRequest;
@@ -342,9 +340,6 @@ class AuthorizationWalkTest {
   void usersMayCallWhatTheirRoleAllows() {
     AccessPolicy policy = AccessPolicy.newBuilder().addAdmins("erin").addViewers("viewer").addOperators("operator")
         .addTeams(Team.newBuilder().setName("shop").addStacks("shop").addMembers("member")).build();
-    // The manager has no agent that would describe it.
-    DispatcherGrpc.newBlockingStub(lone.control)
-        .session(SessionRequest.newBuilder().setDescription(NodeDescription.newBuilder().setKnowsTeams(true)).build()).next();
     AccessGrpc.newBlockingStub(lone.control).applyPolicy(ApplyPolicyRequest.newBuilder().setPolicy(policy).build());
     Map<ManagedChannel, List<ServerServiceDefinition>> servers =
         Map.of(lone.control, lone.manager.socketServices(), as(ours("m2", Role.MANAGER)), lone.manager.remoteServices());

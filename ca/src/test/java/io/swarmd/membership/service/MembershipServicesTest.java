@@ -33,17 +33,14 @@ import io.swarmd.api.RaftMembershipGrpc;
 import io.swarmd.api.ResolveAddressRequest;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.membership.Membership;
 import io.swarmd.membership.ScriptedGroup;
 import io.swarmd.membership.join.ChannelJoinCall;
-import io.swarmd.membership.join.ManagerJoin;
-import io.swarmd.model.access.Policy;
 import io.swarmd.model.release.Release;
 import io.swarmd.store.Table;
-import io.swarmd.store.release.UpgradeGate;
+import io.swarmd.store.release.SwarmRelease;
 import io.swarmd.store.simulated.StoreFixture;
 import java.time.Duration;
 import java.util.Optional;
@@ -107,8 +104,12 @@ class MembershipServicesTest {
   }
 
   private CompletableFuture<JoinResponse> join(String address) {
-    CompletableFuture<JoinResponse> answer = new ChannelJoinCall(this::channel)
-        .join(JoinRequest.newBuilder().setAddr(address).setCanManage(true).build(), Duration.ofSeconds(25));
+    return join(address, Release.CURRENT);
+  }
+
+  private CompletableFuture<JoinResponse> join(String address, Release release) {
+    JoinRequest request = JoinRequest.newBuilder().setAddr(address).setCanManage(true).setRelease(release.number()).build();
+    CompletableFuture<JoinResponse> answer = new ChannelJoinCall(this::channel).join(request, Duration.ofSeconds(25));
     environment.runDue();
     return answer;
   }
@@ -140,26 +141,25 @@ class MembershipServicesTest {
   }
 
   @Test
-  void anOlderManagerHoldsNewFeaturesBackFromTheMomentItJoins() {
-    store.commit(joining());
-    assertThat(UpgradeGate.isOpen(store.view(), Release.THIRD)).isTrue();
+  void aMemberOfThePreviousReleaseReturnsUntilTheReleaseIsRaised() {
     join("10.0.0.2:4242").join();
-    assertThat(UpgradeGate.isOpen(store.view(), Release.THIRD)).isFalse();
+    assertThat(join("10.0.0.3:4242", Release.PREVIOUS).join().getMembers(1).getAddr()).isEqualTo("10.0.0.3:4242");
+
+    store.commit(SwarmRelease.current());
+    assertThat(join("10.0.0.3:4242", Release.PREVIOUS).exceptionNow()).hasMessageContaining("cannot be a manager");
+    assertThat(group.members()).hasSize(2);
   }
 
   @Test
+  @Tag("teams-33")
   void aManagerThatIsTooOldIsToldWhyAndRemoved() {
     Cluster.Builder cluster = Cluster.newBuilder().setId("c");
     cluster.getSpecBuilder().getAnnotationsBuilder().setName("default");
-    Node.Builder leader = Node.newBuilder().setId("n1").setRole(NodeRole.MANAGER);
-    leader.getDescriptionBuilder().setHostname("m1");
-    store.commit(cluster.build(), leader.build(), joining());
-    leader.getTunnelBuilder().setAddress("100.64.0.1");
-    store.commit(leader.build());
+    store.commit(cluster.build(), joining());
 
-    assertThat(join("10.0.0.2:4242").exceptionNow()).hasMessage("INVALID_ARGUMENT: this node cannot be a manager: its swarmd is "
-        + "of an older release, and this swarm uses features introduced in release 0.3 (a WireGuard key for node m1); upgrade "
-        + "it first, or join with the worker token");
+    assertThat(join("10.0.0.2:4242", Release.PREVIOUS).exceptionNow()).hasMessage("INVALID_ARGUMENT: this node cannot be a "
+        + "manager: its swarmd is of release " + Release.PREVIOUS + ", and managers need " + Release.CURRENT
+        + "; upgrade it first, or join with the worker token");
     assertThat(group.members()).hasSize(1);
     assertThat(store.view().get(Table.NODE, "n2")).isEmpty();
   }
@@ -217,31 +217,6 @@ class MembershipServicesTest {
       environment.runDue();
     }
     assertThat(store.view().get(Table.NODE, "n2")).as("a manager of a swarm that was taken over").isPresent();
-  }
-
-  @Test
-  @Tag("teams-33")
-  void onlyManagersThatKnowTeamsJoinUnderAnAccessPolicy() {
-    store.commit(Policy.EXTENSION, new Policy(AccessPolicy.getDefaultInstance()).toResource(Optional.empty()));
-    assertThat(join("10.0.0.2:4242").exceptionNow())
-        .hasMessageStartingWith("INVALID_ARGUMENT: this node cannot be a manager").hasMessageContaining("the access policy");
-    assertThat(group.members()).hasSize(1);
-
-    try (ManagerJoin current = new ManagerJoin(environment, new ChannelJoinCall(this::channel))) {
-      CompletableFuture<JoinResponse> joined = current.join("10.0.0.2:4242", Duration.ofSeconds(1));
-      environment.runDue();
-      assertThat(joined.resultNow().getMembersCount()).isEqualTo(2);
-    }
-  }
-
-  @Test
-  void aDowngradedManagerCannotJoinAgainUnderAnAccessPolicy() {
-    join("10.0.0.2:4242").join();
-    store.commit(Policy.EXTENSION, new Policy(AccessPolicy.getDefaultInstance()).toResource(Optional.empty()));
-
-    assertThat(join("10.0.0.3:4242").exceptionNow())
-        .hasMessageStartingWith("INVALID_ARGUMENT: this node cannot be a manager").hasMessageContaining("the access policy");
-    assertThat(group.members().getLast().address()).isEqualTo("10.0.0.2:4242");
   }
 
   private void joinAsTheOriginal() {

@@ -25,7 +25,7 @@ public final class StoreException extends RuntimeException {
     OUTCOME_UNKNOWN("raft: failed to process the request: node lost leader status"),
     STOPPED("raft: failed to process the request: node is stopped"),
     /** Nothing was written: some managers would not understand it. The text names them. */
-    OLDER_MANAGERS("some managers run an older release");
+    UPGRADING("the upgrade is not finished");
 
     private final String text;
 

@@ -26,8 +26,7 @@ public record NodeTaskProbes(NodeRpc rpc, Supplier<StoreView> views) implements 
 
   @Override
   public CompletableFuture<Optional<Served>> probe(Task task, List<RouteRequest> requests) {
-    Release needed = requests.stream().anyMatch(RouteRequest::getTls) ? Release.SEVENTH : Release.SIXTH;
-    if (views.get().get(Table.NODE, task.getNodeId()).filter(node -> !needed.isKnownTo(node.getDescription())).isPresent()) {
+    if (views.get().get(Table.NODE, task.getNodeId()).filter(node -> !Release.isSupported(node)).isPresent()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     OpenConnection request = OpenConnection.newBuilder().setTaskId(task.getId()).setServing(addressed(requests, task)).build();

@@ -19,7 +19,6 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.access.Teams;
 import io.swarmd.store.image.ImageCopies;
 import io.swarmd.store.image.NeededImage;
-import io.swarmd.store.release.UpgradeGate;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -76,14 +75,13 @@ record CopyPlacement(String reference, Map<String, NeededImage> needsByOwner, St
         .sorted(Comparator.comparingInt(Ranked::group).thenComparingInt(Ranked::hash)).map(Ranked::node).toList();
   }
 
-  /** Accepts the nodes that may get a copy. Older managers would not relay it. */
+  /** Accepts the nodes that may get a copy. */
   Predicate<Node> accepts(ImageDescription image) {
-    if (!UpgradeGate.isOpen(view, Release.SIXTH)
-        || RegistryOnly.applies(NodeRules.taskOf(Service.newBuilder().setSpec(first().spec()).build()), view)) {
+    if (RegistryOnly.applies(NodeRules.taskOf(Service.newBuilder().setSpec(first().spec()).build()), view)) {
       return _ -> false;
     }
     List<List<Constraint>> teams = needsByOwner.values().stream().map(this::teamConstraints).distinct().toList();
-    return node -> NodeFitness.takesTasks(node) && ImageCopies.stays(node) && Release.SIXTH.isKnownTo(node.getDescription())
+    return node -> NodeFitness.takesTasks(node) && ImageCopies.stays(node) && Release.isSupported(node)
         && hasRoom(node) && WantedImage.of(Task.getDefaultInstance(), node).fits(image)
         && teams.stream().anyMatch(team -> Constraint.allMatch(team, node));
   }

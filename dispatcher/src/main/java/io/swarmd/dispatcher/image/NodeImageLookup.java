@@ -28,7 +28,6 @@ import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.platform.PlatformMatch;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
@@ -127,9 +126,7 @@ public final class NodeImageLookup implements ImageLookup {
   }
 
   private CompletableFuture<DeclaredVolumes> queryVolumes(ServiceSpec spec, Collection<Node> candidates, Duration timeout) {
-    // Earlier releases describe an image without its volumes.
-    List<Node> queried = candidates.stream()
-        .filter(node -> NodeQuery.isQueryable(node) && !Release.FOURTH.isUnknownTo(node.getDescription())).toList();
+    List<Node> queried = candidates.stream().filter(NodeQuery::isQueryable).toList();
     return NodeQuery.brief(ResolvedImages.exactReference(spec.getTask().getContainer()), timeout)
         .queryAll(queried.stream().map(Node::getId).toList(), nodes)
         .thenApply(outcomes -> volumes(candidates, queried, outcomes));
@@ -163,7 +160,7 @@ public final class NodeImageLookup implements ImageLookup {
 
   private static boolean canQueryRegistries(Node node) {
     String executor = node.getDescription().getEngine().getLabelsOrDefault(NetworkCarrier.EXECUTOR_LABEL, "");
-    return executor.equals("docker") && NodeQuery.isQueryable(node) && !Release.FIFTH.isUnknownTo(node.getDescription());
+    return executor.equals("docker") && NodeQuery.isQueryable(node);
   }
 
   private static <T> CompletableFuture<Optional<T>> nothing() {

@@ -6,7 +6,6 @@ import io.swarmd.api.NodeStatus;
 import io.swarmd.api.SubscribeLogsRequest;
 import io.swarmd.api.Task;
 import io.swarmd.dispatcher.stream.Refusal;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
@@ -72,7 +71,7 @@ record Selection(Set<String> services, Set<String> tasks, Set<String> nodes, boo
   }
 
   private static boolean savesLogs(Node node) {
-    return Release.of(node.getDescription()).filter(release -> !release.isBefore(Release.FOURTH)).isPresent();
+    return node.getDescription().getCanManage();
   }
 
   /** Whether a selected task may still write. A service can get new tasks; an ended task stays ended. */

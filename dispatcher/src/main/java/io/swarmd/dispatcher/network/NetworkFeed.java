@@ -1,5 +1,6 @@
 package io.swarmd.dispatcher.network;
 
+import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
@@ -14,7 +15,6 @@ import io.swarmd.dispatcher.stream.StreamHandle;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.model.address.IpAddress;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
@@ -118,8 +118,8 @@ public final class NetworkFeed {
       outlet.complete();
     } else if (!handle.isCancelled()) {
       // A node that was upgraded has started again. It knows no version then, so the state here has its new description.
-      boolean older = store.view().get(Table.NODE, nodeId).filter(node -> Release.THIRD.isUnknownTo(node.getDescription()))
-          .isPresent();
+      boolean older = store.view().get(Table.NODE, nodeId).map(Node::getDescription)
+          .filter(description -> description.getCanManage() && !description.getKnowsTeams()).isPresent();
       NodeStream stream =
           new NodeStream(nodeId, older, request.getKnowsPortRanges(), outlet, latest(), limits, environment, loop);
       Optional.ofNullable(streams.put(nodeId, stream)).ifPresent(NodeStream::end);

@@ -35,7 +35,7 @@ public final class NodeItem {
     boolean engine = NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE;
     if (engine || NetworkLabels.OVERLAY.equals(labels.get(NetworkLabels.CARRIES))) {
       item.setDataAddress(TrafficEncryption.dataAddress(node)).setReady(isReachable(node)).setEngine(engine);
-      item.setSilent(!isReachable(node)).setAnswersProbes(!engine && Release.FIFTH.isKnownTo(node.getDescription()));
+      item.setSilent(!isReachable(node)).setAnswersProbes(Release.isSupported(node));
       item.addAllAddresses(node.getDescription().getNetwork().getAddressesList());
       item.setEncryption(TrafficEncryption.supportOf(node));
       tunnelEnd(node, item.getDataAddress()).ifPresent(item::setTunnel);

@@ -5,11 +5,9 @@ import io.swarmd.api.NodeDescription;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.model.node.DiskLabels;
 import io.swarmd.model.node.ExecutorFailure;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
-import io.swarmd.store.release.UpgradeGate;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -71,19 +69,15 @@ public record NodeStatusChange(NodeStatus.State state, String message, Optional<
         later.description.or(() -> description), later.downSince, later.held);
   }
 
-  /**
-   * The node to store; empty if nothing has changed.
-   *
-   * @param keepsTasks whether all managers know that a down node may return with its tasks
-   */
-  private Optional<Node> applyTo(Node stored, boolean keepsTasks) {
+  /** The node to store; empty if nothing has changed. */
+  private Optional<Node> applyTo(Node stored) {
     boolean wasDown = state == NodeStatus.State.DOWN && stored.getStatus().getState() == NodeStatus.State.DOWN;
     NodeStatus.Builder status = stored.getStatus().toBuilder().setState(state);
     if (!wasDown || status.getMessage().isEmpty()) {
       status.setMessage(message);
     }
     if (!wasDown) {
-      status.setSilent(keepsTasks && state == NodeStatus.State.DOWN).setHeld(keepsTasks && held);
+      status.setSilent(state == NodeStatus.State.DOWN).setHeld(held);
     }
     address.ifPresent(status::setAddr);
     if (downSince.isEmpty()) {
@@ -99,8 +93,7 @@ public record NodeStatusChange(NodeStatus.State state, String message, Optional<
 
   private static boolean write(Transaction transaction, String nodeId, NodeStatusChange change) {
     Optional<Node> stored = transaction.get(Table.NODE, nodeId);
-    stored.flatMap(node -> change.applyTo(node, UpgradeGate.isOpen(transaction, Release.FIFTH)))
-        .ifPresent(node -> transaction.update(Table.NODE, node));
+    stored.flatMap(change::applyTo).ifPresent(node -> transaction.update(Table.NODE, node));
     return stored.isPresent();
   }
 }

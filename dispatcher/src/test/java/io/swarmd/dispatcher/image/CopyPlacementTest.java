@@ -24,22 +24,21 @@ class CopyPlacementTest {
     return node.build();
   }
 
-  private static boolean accepts(Release manager, Release worker) {
+  private static boolean accepts(Release worker) {
     NeededImage need = new NeededImage(ServiceSpec.getDefaultInstance(), true);
-    return new CopyPlacement("app:1", Map.of("s", need), StoreState.of(node("n1", manager)))
+    return new CopyPlacement("app:1", Map.of("s", need), StoreState.of(node("n1", Release.CURRENT)))
         .accepts(ScriptedNodes.image("app", false, 1)).test(node("n2", worker));
   }
 
   @Test
-  void targetAndManagersMustKnowTheCall() {
-    assertThat(accepts(Release.SIXTH, Release.SIXTH)).isTrue();
-    assertThat(accepts(Release.SIXTH, Release.FIFTH)).isFalse();
-    assertThat(accepts(Release.FIFTH, Release.SIXTH)).isFalse();
+  void aNodeThatIsTooOldGetsNoCopy() {
+    assertThat(accepts(Release.PREVIOUS)).isTrue();
+    assertThat(accepts(new Release(6))).isFalse();
   }
 
   @Test
   void copyOnAnEvacuatedNodeCountsOnlyInARebootAndNeverAlone() {
-    Node active = node("n1", Release.SIXTH);
+    Node active = node("n1", Release.CURRENT);
     Node rebooting = Evacuations.start(active, Evacuation.Cause.REBOOT, Duration.ZERO, Instant.EPOCH);
     Node leaving = Evacuations.start(active, Evacuation.Cause.LEAVE, Duration.ZERO, Instant.EPOCH);
 

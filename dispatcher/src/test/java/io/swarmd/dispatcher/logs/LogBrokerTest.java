@@ -303,7 +303,7 @@ class LogBrokerTest {
 
   @Test
   void forPastLogsAllNodesThatSaveThemAreAskedAndNamedIfTheyAreDown() {
-    NodeDescription.Builder saving = NodeDescription.newBuilder().setCanManage(true).setRelease(Release.FOURTH.number());
+    NodeDescription.Builder saving = NodeDescription.newBuilder().setCanManage(true).setRelease(Release.CURRENT.number());
     fixture.nodes("engine");
     fixture.commit(Samples.node("up", NodeStatus.State.READY).toBuilder().setDescription(saving).build(),
         Samples.node("down", NodeStatus.State.DOWN).toBuilder().setDescription(saving.setHostname("w2")).build());

@@ -139,10 +139,10 @@ class ItemsTest {
   @Test
   void tellsWhetherANodeIsSilentAndAnswersProbes() {
     Node.Builder node = NetworkSamples.node("n", NodeStatus.State.DOWN).toBuilder();
-    node.getDescriptionBuilder().setCanManage(true).setRelease(Release.FOURTH.number());
+    node.getDescriptionBuilder().setCanManage(true).setRelease(4);
     assertThat(itemOf(node.build())).matches(item -> !item.getReady() && item.getSilent() && !item.getAnswersProbes());
 
-    node.getDescriptionBuilder().setRelease(Release.FIFTH.number());
+    node.getDescriptionBuilder().setRelease(Release.PREVIOUS.number());
     assertThat(itemOf(node.build()).getAnswersProbes()).isTrue();
   }
 

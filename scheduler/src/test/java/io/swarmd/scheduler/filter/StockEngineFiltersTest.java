@@ -8,13 +8,12 @@ import io.swarmd.api.PortConfig;
 import io.swarmd.api.Task;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.placement.NodeRules;
+import io.swarmd.model.release.Release;
 import io.swarmd.scheduler.host.Host;
 import io.swarmd.scheduler.host.Hosts;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Filters that exclude Docker Engines without swarmd, and older releases. */
 class StockEngineFiltersTest {
@@ -78,25 +77,19 @@ class StockEngineFiltersTest {
     assertThat(filter.asksFor() + ": " + filter.explain(2)).isEqualTo("swarmd for blue-green updates: no swarmd on 2 nodes");
   }
 
-  @ParameterizedTest
-  @CsvSource({"swarmd.host-ip, 127.0.0.1", "swarmd.update, blue-green", "swarmd.canary.errors, 80/metrics bad all",
-      "swarmd.privileged, true"})
-  void noTaskGoesToAReleaseThatIgnoresItsLabel(String label, String value) {
-    Task.Builder task = Task.newBuilder();
-    task.getServiceAnnotationsBuilder().putLabels(label, value).putLabels("swarmd.canary", "1");
+  @Test
+  void noTaskGoesToANodeThatIsMoreThanOneReleaseBehind() {
     Node.Builder node = Node.newBuilder().setId("n");
     node.getStatusBuilder().setState(NodeStatus.State.READY);
-    node.getDescriptionBuilder().setCanManage(true).getEngineBuilder().putLabels(NetworkCarrier.EXECUTOR_LABEL, "process");
+    node.getDescriptionBuilder().setCanManage(true).setRelease(Release.PREVIOUS.number() - 1);
     Hosts hosts = new Hosts();
     hosts.describe(node.build());
     Host old = hosts.all().iterator().next();
-    Filters filters = Filters.of(task.build());
+    Filters filters = Filters.of(Task.getDefaultInstance());
     assertThat(filters.noSuitableNode(Map.of(filters.reason(filters.firstFailed(old), old), 1)))
-        .isEqualTo("a newer swarmd for label " + label + ": no suitable node (swarmd too old on 1 node)");
+        .isEqualTo("no suitable node (swarmd too old on 1 node)");
 
-    task.getServiceAnnotationsBuilder().removeLabels(label);
-    assertThat(Filters.of(task.build()).firstFailed(old)).as("managers alone follow the other label").isNegative();
-    node.getDescriptionBuilder().setKnowsTeams(true);
+    node.getDescriptionBuilder().setRelease(Release.PREVIOUS.number());
     hosts.describe(node.build());
     assertThat(filters.firstFailed(hosts.all().iterator().next())).isNegative();
   }

@@ -12,11 +12,9 @@ import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Timer;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.status.StatusRules;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.store.StoreView;
-import io.swarmd.store.Table;
 import io.swarmd.store.access.StoredPolicy;
 import io.swarmd.store.group.ManagerGroup;
 import java.time.Duration;
@@ -74,18 +72,12 @@ final class StatusesService extends StatusesGrpc.StatusesImplBase {
           .orElseGet(known::stream);
       response.setIncomplete("no leader responds, so this is the last state that this manager knows");
     } else if (!leads) {
-      response.setIncomplete("routes and managers are not checked: the leader " + whyNotAsked(view));
+      response.setIncomplete("routes and managers are not checked: the leader did not respond");
     } else if (request.getWithForecast()) {
       response.setForecast(board.forecast(view, policy.rightsOf(user, view), manager.managers().members(), request.getStack(),
           manager.environment().now()));
     }
     return response.addAllStatuses(statuses.filter(status -> isSelected(status, request)).toList()).build();
-  }
-
-  private String whyNotAsked(StoreView view) {
-    return manager.managers().leader().flatMap(leader -> view.get(Table.NODE, leader.nodeId()))
-        .filter(node -> Release.FIFTH.isUnknownTo(node.getDescription()))
-        .map(node -> Release.nameWithVersion(node) + " runs an earlier release").orElse("did not respond");
   }
 
   private Stream<ObjectStatus> lostQuorum(StoreView view) {

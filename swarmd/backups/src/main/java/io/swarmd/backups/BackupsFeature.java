@@ -21,7 +21,6 @@ import io.swarmd.dispatcher.connection.NodeRpc;
 import io.swarmd.leader.LeaderLoop;
 import io.swarmd.leader.ManagerFeature;
 import io.swarmd.loop.Environment;
-import io.swarmd.model.release.Release;
 import io.swarmd.restic.LockOwner;
 import io.swarmd.restic.Restic;
 import io.swarmd.store.Store;
@@ -48,11 +47,11 @@ public record BackupsFeature(BackupNodes nodes, BackupKeepers keepers, Optional<
 
   /** For a swarm in memory, which cannot store backups. */
   public static BackupsFeature withoutStorage() {
-    return withoutRestic(BackupNodes.NONE, BackupKeepers.NONE, new SecureRandom());
+    return inability(BackupNodes.NONE, BackupKeepers.NONE, new SecureRandom());
   }
 
   /** For a simulated swarm. */
-  public static BackupsFeature withoutRestic(BackupNodes nodes, BackupKeepers keepers, SecureRandom secrets) {
+  public static BackupsFeature inability(BackupNodes nodes, BackupKeepers keepers, SecureRandom secrets) {
     return new BackupsFeature(nodes, keepers, Optional.empty(), secrets, LockOwner.NONE);
   }
 
@@ -81,8 +80,8 @@ public record BackupsFeature(BackupNodes nodes, BackupKeepers keepers, Optional<
 
   @Override
   public List<LeaderLoop> loops(Environment environment, ManagerGroup managers) {
-    return List.of(new LeaderLoop("volume-backups", environment, () -> new VolumeBackups(nodes), Release.FOURTH),
-        new LeaderLoop("swarm-backups", environment, () -> new SwarmBackups(managers, keepers, secrets), Release.FOURTH));
+    return List.of(new LeaderLoop("volume-backups", environment, () -> new VolumeBackups(nodes)),
+        new LeaderLoop("swarm-backups", environment, () -> new SwarmBackups(managers, keepers, secrets)));
   }
 
   @Override

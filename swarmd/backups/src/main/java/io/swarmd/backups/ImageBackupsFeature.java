@@ -7,7 +7,6 @@ import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.leader.LeaderLoop;
 import io.swarmd.leader.ManagerFeature;
 import io.swarmd.loop.Environment;
-import io.swarmd.model.release.Release;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.image.ImageCopies;
 import java.util.List;
@@ -17,7 +16,7 @@ record ImageBackupsFeature(BackupNodes nodes, ImageCopies copies) implements Man
 
   @Override
   public List<LeaderLoop> loops(Environment environment, ManagerGroup managers) {
-    return List.of(new LeaderLoop(ImageBackups.NAME, environment, () -> new ImageBackups(nodes, copies), Release.SEVENTH));
+    return List.of(new LeaderLoop(ImageBackups.NAME, environment, () -> new ImageBackups(nodes, copies)));
   }
 
   @Override

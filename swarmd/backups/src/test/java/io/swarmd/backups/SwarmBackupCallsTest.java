@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarmd.alerts.AlertsFeature;
 import io.swarmd.alerts.HttpWebhook;
-import io.swarmd.api.Node;
-import io.swarmd.api.NodeRole;
 import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.BackupPlace;
 import io.swarmd.api.v1.GetBackupKeysRequest;
@@ -21,16 +19,13 @@ import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.ControlFixture;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.backup.SwarmBackupRecord;
-import io.swarmd.model.node.NetworkLabels;
-import io.swarmd.model.release.Release;
-import io.swarmd.store.release.UpgradeGate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Visibility of swarm backups, and their effect on older managers. */
+/** Visibility of swarm backups. */
 class SwarmBackupCallsTest {
 
   private final BackupsFeature feature = BackupsFeature.withoutStorage();
@@ -41,15 +36,6 @@ class SwarmBackupCallsTest {
   @AfterEach
   void close() {
     control.close();
-  }
-
-  private void addManager(String name, Release release) {
-    Node.Builder node = Node.newBuilder().setId(name).setRole(NodeRole.MANAGER);
-    node.getSpecBuilder().setDesiredRole(NodeRole.MANAGER);
-    node.getDescriptionBuilder().setHostname(name).setCanManage(true).setKnowsTeams(true)
-        .setRelease(release.isBefore(Release.FOURTH) ? 0 : release.number())
-        .getEngineBuilder().putLabels(NetworkLabels.CARRIES, NetworkLabels.NONE);
-    control.store.commit(node.build());
   }
 
   private void request() {
@@ -67,14 +53,11 @@ class SwarmBackupCallsTest {
   }
 
   @Test
-  void olderManagerMayStillJoinAndOnlyNewBackupsWaitForIt() {
-    addManager("new", Release.FOURTH);
+  void theRestoreKeyStaysTheSame() {
     request();
     String key = key();
-    assertThat(UpgradeGate.rejectionAsManager(control.store.view(), Release.THIRD)).isEmpty();
+    request();
 
-    addManager("old", Release.THIRD);
-    assertThatThrownBy(this::request).hasMessageContaining("needs a newer swarmd on all managers: upgrade old");
     assertThat(key()).startsWith("SWMKEY-1-").isEqualTo(key);
   }
 

@@ -11,13 +11,10 @@ import io.swarmd.api.CreateExtensionRequest;
 import io.swarmd.api.CreateResourceRequest;
 import io.swarmd.api.Mount;
 import io.swarmd.api.NetworkSpec;
-import io.swarmd.api.Node;
-import io.swarmd.api.NodeRole;
 import io.swarmd.api.RemoveExtensionRequest;
 import io.swarmd.api.RemoveResourceRequest;
 import io.swarmd.api.SecretSpec;
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.UpdateResourceRequest;
 import io.swarmd.api.v1.AccessGrpc;
 import io.swarmd.api.v1.AccessPolicy;
@@ -33,7 +30,6 @@ import io.swarmd.api.v1.TestedObject;
 import io.swarmd.api.v1.User;
 import io.swarmd.model.access.Policy;
 import io.swarmd.store.Table;
-import io.swarmd.store.fixture.GivenGroup;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
@@ -67,14 +63,6 @@ class AccessCallsTest {
 
   private static User user(String name) {
     return User.newBuilder().setName(name).setWay(User.Way.CERTIFICATE).build();
-  }
-
-  private Node node(String id, NodeRole role, boolean knowsTeams) {
-    Node.Builder node = control.store.view().get(Table.NODE, id).map(Node::toBuilder).orElse(Node.newBuilder().setId(id));
-    node.getSpecBuilder().setDesiredRole(role);
-    node.getDescriptionBuilder().setHostname("host-" + id).setCanManage(true).setKnowsTeams(knowsTeams);
-    control.store.commit(node.build());
-    return control.store.get(Table.NODE, id);
   }
 
   private static ServiceSpec.Builder mountingRoot(String name) {
@@ -129,34 +117,6 @@ class AccessCallsTest {
     apply();
     control.user = user("erin");
     assertThat(stored().getPolicy()).isEqualTo(policy.build());
-  }
-
-  @Test
-  @Tag("teams-33")
-  void aPolicyNeedsManagersThatKnowTeams() {
-    control.managers.put(GivenGroup.member(1, "m1")).put(GivenGroup.member(2, "m2")).put(GivenGroup.member(3, "silent"));
-    node("m1", NodeRole.MANAGER, true);
-    node("m2", NodeRole.MANAGER, false);
-    node("promoted", NodeRole.MANAGER, false);
-    Node worker = node("w1", NodeRole.WORKER, false);
-    assertThatThrownBy(this::apply).hasMessageStartingWith("FAILED_PRECONDITION: managers of an older release")
-        .hasMessageContaining(": host-m2, host-promoted, silent;");
-    assertThat(stored().hasPolicy()).isFalse();
-
-    List.of("m2", "promoted", "silent").forEach(id -> node(id, NodeRole.MANAGER, true));
-    assertThat(apply()).isEmpty();
-    assertThatThrownBy(() -> promote(worker)).hasMessageStartingWith(
-        "FAILED_PRECONDITION: node host-w1 cannot be a manager: its swarmd is of an older release");
-    promote(node("w1", NodeRole.WORKER, true));
-
-    node("m2", NodeRole.MANAGER, false);
-    assertThat(stored().getWarningsList()).as("after a downgrade").singleElement().asString().contains(": host-m2;");
-  }
-
-  private void promote(Node node) {
-    control.call(stub -> stub.updateNode(UpdateNodeRequest.newBuilder().setNodeId(node.getId())
-        .setNodeVersion(node.getMeta().getVersion()).setSpec(node.getSpec().toBuilder().setDesiredRole(NodeRole.MANAGER))
-        .build()));
   }
 
   @Test

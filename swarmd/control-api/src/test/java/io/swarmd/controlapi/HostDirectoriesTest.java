@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
-import io.swarmd.api.NodeRole;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
@@ -327,9 +326,6 @@ class HostDirectoriesTest {
     assertThat(plan().getErrors(0)).contains("it is down");
     constrain(db, "a");
     assertThat(onlyGroup().getToCreateList()).containsExactly(DB);
-
-    changeNode("a", node -> node.setRole(NodeRole.MANAGER).getDescriptionBuilder().setRelease(Release.FIFTH.number()));
-    assertThat(plan().getGroupsList()).isEmpty();
   }
 
   @Test

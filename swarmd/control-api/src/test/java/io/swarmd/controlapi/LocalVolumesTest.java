@@ -7,7 +7,6 @@ import com.google.common.util.concurrent.ListenableFuture;
 import io.swarmd.api.ListResourcesRequest;
 import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
-import io.swarmd.api.NodeRole;
 import io.swarmd.api.NodeSpec.Availability;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.RemoveServiceRequest;
@@ -28,7 +27,6 @@ import io.swarmd.api.v1.MoveHomesRequest;
 import io.swarmd.api.v1.RemoveLocalVolumeRequest;
 import io.swarmd.api.v1.SetHomeRequest;
 import io.swarmd.api.v1.Team;
-import io.swarmd.api.v1.UnaskedNode;
 import io.swarmd.api.v1.User;
 import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.api.v1.VolumeHomesGrpc;
@@ -195,15 +193,6 @@ class LocalVolumesTest {
   }
 
   @Test
-  void createsNoHomeWhileAManagerIsOlder() {
-    change("a", node -> node.setRole(NodeRole.MANAGER).getDescriptionBuilder().setRelease(0).setKnowsTeams(true));
-
-    assertThat(list().getNoHomes()).contains("upgrade a");
-    assertThat(list().getUnaskedList()).extracting(UnaskedNode::getReason).containsExactly("its swarmd is too old");
-    assertThatThrownBy(() -> set("data", "b")).hasMessageContaining("a home for a volume needs a newer swarmd");
-  }
-
-  @Test
   void homeStaysWhileATaskUsesTheVolumeAndOldCopiesStopCountingWhenItChanges() {
     Service db = control.create(spec("db", "data"));
     Task.Builder task = Task.newBuilder().setId("t").setServiceId(db.getId()).setSlot(1).setNodeId("a")
@@ -287,7 +276,7 @@ class LocalVolumesTest {
   @Test
   void directoryMovesOnlyWhereItReplacesNothing() {
     pinDirectory("shop", "/srv/shop");
-    change("b", node -> node.getDescriptionBuilder().setRelease(Release.SIXTH.number()));
+    change("b", node -> node.getDescriptionBuilder().setRelease(6));
     assertThat(move("a", true)).isEqualTo(Map.of("shop:/srv/shop", "c"));
 
     control.disks.put("c", List.of(VolumeCopy.newBuilder().setName("shop:/srv/shop").setIrreplaceable(true).build()));
@@ -295,8 +284,8 @@ class LocalVolumesTest {
 
     pinDirectory("blog", "/srv/shop/blog");
     assertThatThrownBy(() -> move("a", true)).hasMessageContaining("it shares files with shop:/srv/shop");
-    change("a", node -> node.getDescriptionBuilder().setRelease(Release.SIXTH.number()));
-    assertThatThrownBy(() -> move("a", true)).hasMessageContaining("its node and all managers need swarmd 0.7");
+    change("a", node -> node.getDescriptionBuilder().setRelease(6));
+    assertThatThrownBy(() -> move("a", true)).hasMessageContaining("its node needs an upgrade of swarmd");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.swarmd.controlapi;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status.Code;
@@ -16,6 +17,8 @@ import io.swarmd.api.RemoveNodeRequest;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateNodeRequest;
+import io.swarmd.model.release.Release;
+import io.swarmd.model.release.UnfinishedUpgrade;
 import io.swarmd.model.task.ShownTask;
 import io.swarmd.store.Table;
 import io.swarmd.store.fixture.GivenGroup;
@@ -92,7 +95,12 @@ class NodeCallsTest {
     assertThat(control.store.get(Table.NODE, "w1")).isEqualTo(engine);
 
     Node.Builder swarmd = engine.toBuilder();
-    swarmd.getDescriptionBuilder().setCanManage(true);
+    swarmd.getDescriptionBuilder().setCanManage(true).setRelease(Release.PREVIOUS.number());
+    control.store.commit(swarmd.build());
+    assertThatThrownBy(() -> control.call(stub -> stub.updateNode(update(control.store.get(Table.NODE, "w1"), manager))))
+        .hasMessageEndingWith("cannot be a manager: " + UnfinishedUpgrade.ofNewManager(Release.PREVIOUS));
+
+    swarmd.getDescriptionBuilder().setRelease(Release.CURRENT.number());
     control.store.commit(swarmd.build());
     Node able = control.store.get(Table.NODE, "w1");
     assertThat(control.call(stub -> stub.updateNode(update(able, manager))).getNode().getSpec().getDesiredRole())

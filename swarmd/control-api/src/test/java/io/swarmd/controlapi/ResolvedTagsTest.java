@@ -6,8 +6,6 @@ import com.google.protobuf.BoolValue;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.GetServiceRequest;
 import io.swarmd.api.ListServicesRequest;
-import io.swarmd.api.Node;
-import io.swarmd.api.NodeRole;
 import io.swarmd.api.PortConfig.PublishMode;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
@@ -19,7 +17,6 @@ import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.ResolvedImage;
 import io.swarmd.identity.Caller;
-import io.swarmd.model.release.Release;
 import io.swarmd.store.Table;
 import io.swarmd.store.image.ImageLookup;
 import java.time.Duration;
@@ -124,20 +121,6 @@ class ResolvedTagsTest {
     assertThat(update(spec -> spec.getTaskBuilder().setForceUpdate(1))).isEqualTo("sha256:three");
     assertThat(send(request().setRollback(UpdateServiceRequest.Rollback.PREVIOUS))).isEqualTo("sha256:two");
     assertThat(send(request().setRollbackTo(1))).isEqualTo("sha256:one");
-  }
-
-  @Test
-  void anUpgradeReplacesNoTask() {
-    Node.Builder older = Node.newBuilder().setId("m2").setRole(NodeRole.MANAGER);
-    older.getDescriptionBuilder().setCanManage(true).setRelease(Release.FOURTH.number());
-    control.store.commit(older.build());
-    serviceId = control.create(ControlFixture.spec("early")).getId();
-    assertThat(read().hasResolvedImage()).isFalse();
-
-    older.getDescriptionBuilder().setRelease(Release.FIFTH.number());
-    control.store.commit(older.build());
-    assertThat(send(request())).isEmpty();
-    assertThat(update(spec -> spec.getTaskBuilder().setForceUpdate(1))).isEqualTo("sha256:one");
   }
 
   @Test

@@ -72,6 +72,7 @@ import io.swarmd.api.v1.ToTask;
 import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.HeldStreams.Responses;
 import io.swarmd.model.access.Policy;
+import io.swarmd.model.release.Release;
 import io.swarmd.model.schedule.ExecRuns;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.proto.CallingUser;
@@ -377,7 +378,8 @@ class TeamCallsTest {
     Cluster.Builder cluster = Cluster.newBuilder();
     cluster.getRootCaBuilder().setCaKey(ByteString.copyFromUtf8(PRIVATE));
     control.cluster(cluster);
-    control.store.commit(Node.newBuilder().setId("w1").setDescription(NodeDescription.newBuilder().setCanManage(true)).build(),
+    NodeDescription.Builder swarmd = NodeDescription.newBuilder().setCanManage(true).setRelease(Release.CURRENT.number());
+    control.store.commit(Node.newBuilder().setId("w1").setDescription(swarmd).build(),
         Node.newBuilder().setId("m9").setRole(NodeRole.MANAGER).build());
     Function<NodeSpec.Builder, Message> update = spec -> control.call(stub -> stub.updateNode(UpdateNodeRequest.newBuilder()
         .setNodeId("w1").setNodeVersion(control.store.get(Table.NODE, "w1").getMeta().getVersion()).setSpec(spec).build()));

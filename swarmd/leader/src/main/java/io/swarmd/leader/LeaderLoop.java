@@ -13,8 +13,6 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Metrics;
 import io.swarmd.membership.machine.CoLocatedEngines;
-import io.swarmd.model.feature.Need;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.model.scaling.TaskUse;
 import io.swarmd.orchestrator.TaskOrchestrator;
@@ -35,28 +33,18 @@ import io.swarmd.orchestrator.schedule.TimeLimits;
 import io.swarmd.orchestrator.startorder.StartGate;
 import io.swarmd.orchestrator.sticky.SlotHomes;
 import io.swarmd.scheduler.Scheduler;
-import io.swarmd.store.Change;
-import io.swarmd.store.ChangeSet;
 import io.swarmd.store.ControlLoop;
 import io.swarmd.store.Store;
-import io.swarmd.store.StoreView;
-import io.swarmd.store.Subscription;
-import io.swarmd.store.Table;
 import io.swarmd.store.control.ControlLoopRunner;
 import io.swarmd.store.group.ManagerGroup;
-import io.swarmd.store.release.UpgradeGate;
 import io.swarmd.store.stack.DeployActivity;
 import io.swarmd.volumes.DriverControllers;
 import io.swarmd.volumes.VolumeLoop;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A control loop that runs on the leader.
@@ -64,14 +52,8 @@ import org.slf4j.LoggerFactory;
  * @param name the control loop's name, as shown in metrics
  * @param environment provides its thread
  * @param control creates it for each term
- * @param since the release that all managers need before it runs; for loops that automatically write new fields or act on labels
  */
-public record LeaderLoop(String name, Environment environment, Supplier<? extends ControlLoop> control, Release since) {
-
-  /** A loop that is compatible with managers of any release. */
-  public LeaderLoop(String name, Environment environment, Supplier<? extends ControlLoop> control) {
-    this(name, environment, control, Release.FIRST);
-  }
+public record LeaderLoop(String name, Environment environment, Supplier<? extends ControlLoop> control) {
 
   /**
    * What managers may have in different ways.
@@ -105,27 +87,28 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
         new LeaderLoop("certificate-signing", dedicated, () -> new SigningLoop(settings.externalCas(), settings.issuers())),
         new LeaderLoop("unregistered-nodes", shared, () -> new UnregisteredNodes(
             nodeId -> managers.members().stream().anyMatch(member -> member.nodeId().equals(nodeId)))),
+        new LeaderLoop(ReleaseRaiser.NAME, shared, () -> new ReleaseRaiser(managers)),
         new LeaderLoop("root-rotation", shared, () -> new RotationLoop(settings.secrets())),
         new LeaderLoop("allocator", shared, () -> new Allocator(settings.allocation())),
-        new LeaderLoop("tunnels", shared, TunnelAdmissions::new, Release.THIRD),
+        new LeaderLoop("tunnels", shared, TunnelAdmissions::new),
         new LeaderLoop("scheduler", shared, Scheduler::new),
         new LeaderLoop("task-orchestrator", shared, () -> new TaskOrchestrator(dedicated)),
         new LeaderLoop("rollouts", shared, () -> new Rollouts(settings.requests())),
         new LeaderLoop("task-reaper", shared, TaskReaper::new),
-        new LeaderLoop("schedules", shared, Schedules::new, Release.THIRD),
-        new LeaderLoop("time-limits", shared, TimeLimits::new, Release.FOURTH),
-        new LeaderLoop("exec-jobs", shared, () -> new ExecJobs(settings.commands()), Release.THIRD),
-        new LeaderLoop("scaling", shared, () -> new Scaler(settings.usage()), Release.THIRD),
-        new LeaderLoop("one-offs", shared, AbandonedOneOffs::new, Release.FOURTH),
+        new LeaderLoop("schedules", shared, Schedules::new),
+        new LeaderLoop("time-limits", shared, TimeLimits::new),
+        new LeaderLoop("exec-jobs", shared, () -> new ExecJobs(settings.commands())),
+        new LeaderLoop("scaling", shared, () -> new Scaler(settings.usage())),
+        new LeaderLoop("one-offs", shared, AbandonedOneOffs::new),
         new LeaderLoop("start-gate", shared, () -> new StartGate(settings.deploys())),
         new LeaderLoop("changed-data", shared, SecretAndConfigRotation::new),
         new LeaderLoop("slot-homes", shared, SlotHomes::new),
         new LeaderLoop("constraint-enforcer", shared, ConstraintEnforcer::new),
-        new LeaderLoop("group-enforcer", shared, GroupEnforcer::new, Release.SIXTH),
+        new LeaderLoop("group-enforcer", shared, GroupEnforcer::new),
         new LeaderLoop("volumes", shared, () -> new VolumeLoop(settings.drivers())),
         new LeaderLoop("volume-enforcer", shared, VolumeEnforcer::new),
-        new LeaderLoop("image-pruning", shared, () -> new ImagePruning(settings.images()), Release.FOURTH),
-        new LeaderLoop("engines-beside", shared, CoLocatedEngines::new, Release.SECOND));
+        new LeaderLoop("image-pruning", shared, () -> new ImagePruning(settings.images())),
+        new LeaderLoop("engines-beside", shared, CoLocatedEngines::new));
     return Stream.concat(core, features.stream().flatMap(feature -> feature.loops(shared, managers).stream())).toList();
   }
 
@@ -136,68 +119,10 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
    */
   public Runnable start(Store store, long term, Metrics metrics) {
     EventLoop loop = environment.newLoop(name);
-    Supplier<ControlLoopRunner> runners = () -> ControlLoopRunner.start(environment, store, control.get(), loop, term, metrics);
-    Runnable stop = since.equals(Release.FIRST) ? runners.get()::close
-        : new GatedRunner(new Need(since, "the leader's loop " + name), runners).start(store, loop);
+    ControlLoopRunner runner = ControlLoopRunner.start(environment, store, control.get(), loop, term, metrics);
     return () -> {
-      stop.run();
+      runner.close();
       loop.close();
     };
-  }
-
-  /** Runs a control loop only while all managers have its release. */
-  private static final class GatedRunner implements Subscription.Watcher {
-
-    private static final Logger log = LoggerFactory.getLogger(LeaderLoop.class);
-
-    private final Need need;
-    private final Supplier<ControlLoopRunner> runners;
-    private Optional<ControlLoopRunner> running = Optional.empty();
-    private boolean stopped;
-
-    GatedRunner(Need need, Supplier<ControlLoopRunner> runners) {
-      this.need = need;
-      this.runners = runners;
-    }
-
-    /** Returns the stop action. */
-    synchronized Runnable start(Store store, EventLoop loop) {
-      Subscription managers = store.watch(loop, this);
-      UpgradeGate.rejection(managers.start(), need).ifPresent(log::info);
-      onResync(managers.start());
-      return () -> {
-        managers.close();
-        stop();
-      };
-    }
-
-    private synchronized void stop() {
-      stopped = true;
-      running.ifPresent(ControlLoopRunner::close);
-    }
-
-    @Override
-    public Collection<Table<?>> kinds() {
-      return List.of(Table.NODE, Table.EXTENSION);
-    }
-
-    @Override
-    public boolean isWokenBy(Change<?> change, StoreView after) {
-      return UpgradeGate.isChangedBy(change);
-    }
-
-    @Override
-    public void onChanges(ChangeSet changes) {
-      onResync(changes.after());
-    }
-
-    @Override
-    public synchronized void onResync(StoreView view) {
-      boolean open = UpgradeGate.isOpen(view, need.release());
-      if (!stopped && open != running.isPresent()) {
-        running.ifPresent(ControlLoopRunner::close);
-        running = open ? Optional.of(runners.get()) : Optional.empty();
-      }
-    }
   }
 }

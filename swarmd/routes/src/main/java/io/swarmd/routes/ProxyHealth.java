@@ -9,7 +9,6 @@ import io.swarmd.model.constraint.ServiceConstraints;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.route.HaproxyInstallation;
 import io.swarmd.model.route.RouteChecks;
 import io.swarmd.model.route.RouteProxy;
@@ -40,8 +39,7 @@ final class ProxyHealth {
   private record Running(Task task, Node node, ProxyChecks checks) {
 
     RouteCheck check(String routeName) {
-      RouteCheck check = checks.getRoutesOrDefault(routeName, RouteChecks.unknown(Release.FIFTH.isUnknownTo(node.getDescription())
-          ? "its release does not check routes" : "the proxy is not checked yet"));
+      RouteCheck check = checks.getRoutesOrDefault(routeName, RouteChecks.unknown("the proxy is not checked yet"));
       return check.toBuilder().setDetail("node " + NodeName.of(node) + ": " + check.getDetail()).build();
     }
   }

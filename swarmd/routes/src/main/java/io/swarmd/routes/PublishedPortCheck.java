@@ -9,7 +9,6 @@ import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.port.PortRange;
 import io.swarmd.model.port.UnavailablePorts;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.route.RouteChecks;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -43,9 +42,7 @@ final class PublishedPortCheck {
     }
     Optional<String> firewall = nodes.stream().filter(node -> !label(node, NetworkLabels.PORTS_MISSING).isEmpty()).findFirst()
         .map(node -> "node " + NodeName.of(node) + ": " + label(node, NetworkLabels.PORTS_MISSING));
-    Optional<String> older = names(nodes, node -> Release.FIFTH.isUnknownTo(node.getDescription()))
-        .map(where -> "upgrade " + where + " to check published ports");
-    return firewall.or(() -> older).map(RouteChecks::unknown).orElseGet(() -> RouteChecks.ok(
+    return firewall.map(RouteChecks::unknown).orElseGet(() -> RouteChecks.ok(
         ports.stream().map(String::valueOf).collect(Collectors.joining(" and ")) + " on " + names(nodes, _ -> true).orElse("")));
   }
 

@@ -6,7 +6,6 @@ import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.leader.LeaderLoop;
 import io.swarmd.leader.ManagerFeature;
 import io.swarmd.loop.Environment;
-import io.swarmd.model.release.Release;
 import io.swarmd.routes.certificate.CertificateLoop;
 import io.swarmd.routes.certificate.HostAuthorities;
 import io.swarmd.store.StoreView;
@@ -20,11 +19,10 @@ import java.util.stream.Stream;
 /** The managers' side of routes. */
 public record RoutesFeature(HostAuthorities authorities, ProxyReports reports) implements ManagerFeature {
 
-  /** Routes cannot be stored while there are managers without them. An upgrade replaces the proxies once, at its end. */
   @Override
   public List<LeaderLoop> loops(Environment environment, ManagerGroup managers) {
     return List.of(new LeaderLoop("doors", environment, () -> new ProxyService(environment.random())),
-        new LeaderLoop(ProxyReplacement.NAME, environment, ProxyReplacement::new, Release.SEVENTH),
+        new LeaderLoop(ProxyReplacement.NAME, environment, ProxyReplacement::new),
         new LeaderLoop("route-certificates", environment, () -> new CertificateLoop(authorities)));
   }
 

@@ -422,19 +422,16 @@ class VolumeBackupsTest {
   }
 
   @Test
-  void olderNodePrunesNothingAndSeesNoChangeOfItsStep() {
+  void aNodeThatIsTooOldMakesNoBackup() {
     startWithBackup();
     store().update(tx -> {
       Node.Builder node = tx.get(Table.NODE, home).orElseThrow().toBuilder();
-      node.getDescriptionBuilder().setRelease(Release.FOURTH.number());
+      node.getDescriptionBuilder().setRelease(Release.PREVIOUS.number() - 1);
       return tx.update(Table.NODE, node.build());
     });
-    complete(api()::backUpVolume, request());
-    call(api()::backUpVolume, request());
-    reach(Step.SAVE);
-    complete(api()::cancelVolumeRun, request());
 
-    assertThat(backups()).containsExactly(100L, 150L, 150L);
+    assertThatThrownBy(() -> complete(api()::backUpVolume, request())).hasMessageContaining("needs an upgrade of swarmd");
+    assertThat(backups()).containsExactly(100L);
   }
 
   private static Data data(long content, String identity, long generation) {

@@ -23,12 +23,11 @@ import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.AuditNote;
-import io.swarmd.store.release.UpgradeGate;
+import io.swarmd.store.release.SwarmRelease;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Builds audit entries from a committed transaction alone, so that all managers get the same (docs/reference/teams/audit.md,
@@ -40,7 +39,6 @@ final class Entries {
   static final int MAX_FIELDS = 200;
   /** This call writes only to create the user CA, which is not the caller's action. */
   private static final String FIRST_LOGIN = LoginGrpc.getIssueUserCertificateMethod().getBareMethodName();
-  private static final Set<String> LOGIN_CALLS = Set.of(FIRST_LOGIN, LoginGrpc.getBeginLoginMethod().getBareMethodName());
 
   private Entries() {}
 
@@ -74,7 +72,7 @@ final class Entries {
       return List.of(event(note, transaction.version()));
     }
     List<Change<?>> all = transaction.changes().stream()
-        .filter(change -> !AuditNote.isNoteChange(change) && !isRecordOfLogin(change, note)).toList();
+        .filter(change -> !AuditNote.isNoteChange(change) && !RenewedLogins.is(change.object())).toList();
     Optional<Line> ofBackups = BackupEntries.describe(withAuthor(note, transaction.version()), all, transaction.after());
     if (ofBackups.isPresent()) {
       return List.of(ofBackups.get());
@@ -84,18 +82,12 @@ final class Entries {
         .map(change -> describe(withAuthor(note, transaction.version()), change, transaction)).toList();
   }
 
-  /** A login has its own entry, and a revocation shows in the policy. */
-  private static boolean isRecordOfLogin(Change<?> change, AuditNote note) {
-    return RenewedLogins.is(change.object())
-        || (change.id().equals(UpgradeGate.RECORD) && LOGIN_CALLS.contains(note.event().getCall()));
-  }
-
   /** Whether this is a side effect of the user's change, such as a service's history. */
   private static <T extends Message> boolean isBookkeeping(Change<T> change) {
     return switch (change.object()) {
       case Resource resource -> resource.getKind().startsWith("swarmd.") && !resource.getId().equals(Policy.ID);
       case Extension extension -> extension.getAnnotations().getName().startsWith("swarmd.")
-          || extension.getId().equals(UpgradeGate.RECORD);
+          || extension.getId().equals(SwarmRelease.ID);
       default -> change.table().isFormer(change.object());
     };
   }

@@ -12,7 +12,6 @@ import io.swarmd.loop.Environment;
 import io.swarmd.store.Store;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
-import io.swarmd.store.release.UpgradeGate;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -60,7 +59,6 @@ public final class ClusterInitializer implements Supplier<CompletableFuture<?>> 
 
   /** Returns whether the root certificates had to be repaired. */
   private boolean writeMissing(Transaction transaction) {
-    UpgradeGate.recordEarlierUse(transaction);
     Optional<Cluster> stored = transaction.get(Table.CLUSTER, self.organization());
     Optional<Cluster> repaired = stored.flatMap(cluster -> RootRepair.of(cluster, new SecureRandom()));
     repaired.ifPresent(cluster -> transaction.update(Table.CLUSTER, cluster));

@@ -5,9 +5,7 @@ import io.swarmd.api.v1.DeployPreparationGrpc;
 import io.swarmd.api.v1.PrepareDeployRequest;
 import io.swarmd.api.v1.PrepareDeployResponse;
 import io.swarmd.controlapi.call.Calls;
-import io.swarmd.model.feature.Need;
 import io.swarmd.store.Store;
-import io.swarmd.store.release.UpgradeGate;
 import java.util.concurrent.CompletableFuture;
 
 /** Tells a client of release 0.6 whether it can submit a revision. Without this call, it would deploy unverified. */
@@ -21,7 +19,6 @@ public final class DeployPreparationService extends DeployPreparationGrpc.Deploy
 
   @Override
   public void prepareDeploy(PrepareDeployRequest request, StreamObserver<PrepareDeployResponse> observer) {
-    Calls.answer(observer, () -> CompletableFuture.completedFuture(PrepareDeployResponse.newBuilder()
-        .setHasOlderManager(UpgradeGate.rejection(store.view(), Need.STACK_REVISIONS).isPresent()).build()));
+    Calls.answer(observer, () -> CompletableFuture.completedFuture(PrepareDeployResponse.newBuilder().build()));
   }
 }

@@ -24,7 +24,6 @@ import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.model.access.Rights;
-import io.swarmd.model.feature.Need;
 import io.swarmd.model.visibility.VisibleFields;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.stacks.deploy.Deployment;
@@ -33,7 +32,6 @@ import io.swarmd.stacks.plan.Target;
 import io.swarmd.stacks.revision.StackView;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.access.StoredPolicy;
-import io.swarmd.store.release.UpgradeGate;
 import io.swarmd.store.stack.DeployActivity;
 import java.util.Map;
 import java.util.Optional;
@@ -172,9 +170,6 @@ public final class StacksService extends StacksGrpc.StacksImplBase {
       throw Refusal.invalidArgument("stack: a name has up to 63 letters, digits, dots, dashes and underscores");
     }
     StoreView view = manager.store().view();
-    UpgradeGate.rejection(view, Need.STACK_REVISIONS).ifPresent(why -> {
-      throw Refusal.unimplemented(why);
-    });
     return new StackView(view, name);
   }
 

@@ -3,7 +3,6 @@ package io.swarmd.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.faults.check.HistoryChecker;
-import io.swarmd.faults.check.Violation;
 import io.swarmd.faults.client.Workload;
 import io.swarmd.faults.cluster.ManagerProcess;
 import io.swarmd.faults.cluster.Managers;
@@ -17,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Collectors;
@@ -126,14 +124,9 @@ final class FaultRun implements AutoCloseable {
 
   /** Pauses the clients, compares the managers, and checks the history so far. */
   History check() {
-    return check(_ -> false);
-  }
-
-  /** @param known what does not count, as an earlier release is known to do it */
-  History check(Predicate<Violation> known) {
     try {
       History history = settled();
-      assertThat(HistoryChecker.check(history).stream().filter(known.negate()).limit(MAX_REPORTED)).isEmpty();
+      assertThat(HistoryChecker.check(history).stream().limit(MAX_REPORTED)).isEmpty();
       return history;
     } finally {
       workload.resume();

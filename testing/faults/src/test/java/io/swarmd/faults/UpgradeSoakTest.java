@@ -3,29 +3,24 @@ package io.swarmd.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.swarmd.faults.check.Violation;
 import io.swarmd.faults.cluster.ManagerProcess;
 import io.swarmd.faults.fault.Fault;
 import io.swarmd.faults.fault.NetworkFaults;
 import io.swarmd.faults.fault.ProcessFaults;
 import io.swarmd.faults.history.History;
 import io.swarmd.model.release.Release;
-import io.swarmd.testtools.UpgradeSources;
 import io.swarmd.testtools.program.BuiltProgram;
 import io.swarmd.testtools.program.ReleasedBuild;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 
 /**
- * Upgrades managers from a release to the current version one by one, the leader last, as described in docs/operate/upgrade.md.
+ * Upgrades managers from the previous release one by one, the leader last, as described in docs/operate/upgrade.md.
  * Between the steps the leadership is transferred and connections are cut, so that both versions lead, follow and elect.
  */
 @Tag("soak")
@@ -36,46 +31,29 @@ class UpgradeSoakTest {
       ProcessFaults.LEADER_PAUSED, NetworkFaults.LEADER_DEAF, ProcessFaults.LEADER_KILLED, NetworkFaults.LINK_CUT,
       ProcessFaults.FOLLOWER_KILLED, ProcessFaults.LEADER_KILLED);
 
-  static List<Release> releases() {
-    return UpgradeSources.among(Release.released());
-  }
-
-  @ParameterizedTest
-  @MethodSource("releases")
-  void allGuaranteesHoldWhileVersionsWorkTogether(Release release) throws IOException, InterruptedException {
-    BuiltProgram released = ReleasedBuild.program(release.commit(), "swarmd");
+  @Test
+  void allGuaranteesHoldWhileVersionsWorkTogether() throws IOException, InterruptedException {
+    BuiltProgram released = ReleasedBuild.program(Release.PREVIOUS.commit(), "swarmd");
     try (FaultRun run = FaultRun.start("upgrade", MANAGERS, Long.getLong("faults.seed"), released)) {
       BETWEEN.forEach(fault -> fault.missing(run.managers()).ifPresent(missing -> assumeTrue(false, missing)));
       run.check();
-      Set<String> excused = new HashSet<>();
       List<ManagerProcess> old = new ArrayList<>(run.managers().all());
       while (!old.isEmpty()) {
-        injectFault(run, upgradeOf(next(run, old)), old, excused);
+        injectFault(run, upgradeOf(next(run, old)));
         for (Fault fault : old.isEmpty() ? List.<Fault>of() : BETWEEN) {
-          injectFault(run, fault, old, excused);
+          injectFault(run, fault);
         }
       }
-      History history = run.check(violation -> excused.contains(violation.text()));
+      History history = run.check();
       assertThat(run.managers().all()).as("no false alarm of divergence").allMatch(manager -> manager.damagedStores().isEmpty());
       System.out.println(run.summary(history));
     }
   }
 
-  /** A leader of an earlier release that was replaced, and does not know it yet, says that new objects are not found. */
-  private static void injectFault(FaultRun run, Fault fault, List<ManagerProcess> old, Set<String> excused) {
-    boolean leaderIsOld = old.contains(run.managers().leader());
+  private static void injectFault(FaultRun run, Fault fault) {
     Duration outage = run.inject(fault);
     System.out.printf(Locale.ROOT, "%s: no write accepted for %.2f s%n", fault, outage.toMillis() / 1000.0);
-    run.check(violation -> {
-      if (leaderIsOld && violation.kind() == Violation.Kind.WRONG_REFUSAL && violation.text().contains("code=NOT_FOUND")) {
-        excused.add(violation.text());
-      }
-      // Followers before 0.6 repeat writes whose answer was lost. One runs until the end of the last step.
-      if (violation.kind() == Violation.Kind.APPLIED_BUT_REFUSED) {
-        excused.add(violation.text());
-      }
-      return excused.contains(violation.text());
-    });
+    run.check();
   }
 
   /** Removes and returns the next manager to upgrade. */

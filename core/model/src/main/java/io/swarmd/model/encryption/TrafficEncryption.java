@@ -25,7 +25,7 @@ public final class TrafficEncryption {
 
   public static Encryption supportOf(Node node) {
     NodeDescription description = node.getDescription();
-    if (!Release.EIGHTH.isKnownTo(description) || description.getNetwork().getTunnelDisabled()) {
+    if (!Release.isCurrent(node) || description.getNetwork().getTunnelDisabled()) {
       return Encryption.UNSUPPORTED;
     }
     return description.hasTunnel() ? Encryption.SUPPORTED : Encryption.UNKNOWN;

@@ -53,11 +53,10 @@ import java.util.function.Predicate;
  * @param type the stored type
  * @param extension registers the kind of resources
  * @param parses whether the codec accepts a stored object
- * @param need what creating one needs; empty if all releases can hold it
  * @param usage what it is, and the command that changes it
  */
 public record InternalRecord(String key, Class<? extends Message> type, Optional<Extension> extension, Predicate<Message> parses,
-    Visibility visibility, Optional<Need> need, String usage) {
+    Visibility visibility, String usage) {
 
   /** Who can read it with generic calls. {@code OWNERS} includes admins, and viewers get a redacted copy. */
   public enum Visibility { OWNERS, ADMINS, NOBODY }
@@ -67,7 +66,6 @@ public record InternalRecord(String key, Class<? extends Message> type, Optional
   public static final String DRILL_ID = "swarmd.drill";
 
   private static final List<InternalRecord> ALL = List.of(
-      // Its release depends on its content: see Need.
       resource(Policy.EXTENSION, payload(AccessPolicy.getDefaultInstance()), Visibility.ADMINS,
           "the access policy: use 'swarmctl access apply' or 'swarmctl access off'"),
       resource(ServiceHistory.EXTENSION, payload(ServiceVersions.getDefaultInstance()), Visibility.OWNERS,
@@ -77,37 +75,37 @@ public record InternalRecord(String key, Class<? extends Message> type, Optional
       resource(SlotHome.EXTENSION, stored -> SlotHome.of(stored).isPresent(), Visibility.OWNERS,
           "the home of a slot: use 'swarmctl service home' or 'swarmctl service forget'"),
       resource(VolumeHome.EXTENSION, stored -> VolumeHome.of(stored).isPresent(), Visibility.OWNERS,
-          "the home of a volume: use 'swarmctl volume home' or 'swarmctl volume forget'").needs(Need.VOLUME_HOMES),
+          "the home of a volume: use 'swarmctl volume home' or 'swarmctl volume forget'"),
       resource(VolumeBackup.EXTENSION, stored -> VolumeBackup.of(stored).isPresent(), Visibility.OWNERS,
-          "the backup state of a volume: use 'swarmctl volume backup' or 'swarmctl volume restore'").needs(Need.BACKUPS),
+          "the backup state of a volume: use 'swarmctl volume backup' or 'swarmctl volume restore'"),
       resource(SwarmBackupRecord.EXTENSION, payload(SwarmBackupState.getDefaultInstance()), Visibility.ADMINS,
           "the backup state of the swarm: see 'swarmctl cluster backups'"),
       resource(BackupPolicies.EXTENSION, payload(BackupPolicy.getDefaultInstance()), Visibility.ADMINS,
-          "the backup policy: use 'swarmctl backup enable' or 'swarmctl backup disable'").needs(Need.STACK_BACKUPS),
+          "the backup policy: use 'swarmctl backup enable' or 'swarmctl backup disable'"),
       resource(ImageBackupRecord.EXTENSION, payload(ImageBackupState.getDefaultInstance()), Visibility.ADMINS,
-          "the backup state of images: see 'swarmctl backup ls'").needs(Need.STACK_BACKUPS),
+          "the backup state of images: see 'swarmctl backup ls'"),
       resource(PruneRecord.EXTENSION, payload(PrunedImages.getDefaultInstance()), Visibility.ADMINS,
           "the list of pruned images: see 'swarmctl image pruned'"),
       resource(StackRecord.EXTENSION, payload(StackHistory.getDefaultInstance()), Visibility.ADMINS,
-          "the history of a stack: 'swarmctl stack rm' removes it with the stack").needs(Need.STACK_REVISIONS),
+          "the history of a stack: 'swarmctl stack rm' removes it with the stack"),
       secret(StackRecord.CONTENT_PREFIX, RevisionContent.getDefaultInstance(),
-          "a revision of a stack: see 'swarmctl stack history'").needs(Need.STACK_REVISIONS),
+          "a revision of a stack: see 'swarmctl stack history'"),
       secret(ProxySecrets.SETTINGS, DoorSettings.getDefaultInstance(),
-          "the route settings: use 'swarmctl cluster update'").needs(Need.ROUTES),
-      secret(ProxySecrets.KEYS, DoorKeys.getDefaultInstance(), "the keys for routes: see 'swarmctl route ca'").needs(Need.ROUTES),
+          "the route settings: use 'swarmctl cluster update'"),
+      secret(ProxySecrets.KEYS, DoorKeys.getDefaultInstance(), "the keys for routes: see 'swarmctl route ca'"),
       secret(ProxySecrets.RELEASED, ReleasedRoutes.getDefaultInstance(),
-          "the routes that a stack deploy hands over: it is removed automatically").needs(Need.ROUTES),
+          "the routes that a stack deploy hands over: it is removed automatically"),
       secret(ProxySecrets.HOST_PREFIX, HostCertificate.getDefaultInstance(),
-          "the certificate of a route: use 'swarmctl route retry'").needs(Need.ROUTES),
+          "the certificate of a route: use 'swarmctl route retry'"),
       secret(TargetSecrets.PREFIX, BackupTarget.getDefaultInstance(),
-          "a backup target: use 'swarmctl backup target rm'").needs(Need.BACKUPS),
+          "a backup target: use 'swarmctl backup target rm'"),
       secret(SwarmBackupRecord.KEY_ID, BackupKeys.getDefaultInstance(), "the restore key: see 'swarmctl cluster backup-keys'"),
       secret(Webhook.SETTINGS, WebhookSettings.getDefaultInstance(),
-          "the webhook: use 'swarmctl webhook set' or 'swarmctl webhook rm'").needs(Need.WEBHOOK),
-      secret(Webhook.STATE, WebhookState.getDefaultInstance(), "the alert queue: use 'swarmctl webhook rm'").needs(Need.WEBHOOK),
+          "the webhook: use 'swarmctl webhook set' or 'swarmctl webhook rm'"),
+      secret(Webhook.STATE, WebhookState.getDefaultInstance(), "the alert queue: use 'swarmctl webhook rm'"),
       secret(RenewedLogins.PREFIX, RenewedLogin.getDefaultInstance(),
-          "the login of a user: use 'swarmctl access revoke'").needs(Need.RENEWED_LOGINS),
-      immutable(RELEASE_ID, Visibility.ADMINS, "the record that keeps older managers out: it cannot be changed"),
+          "the login of a user: use 'swarmctl access revoke'"),
+      immutable(RELEASE_ID, Visibility.ADMINS, "the swarm's release: it cannot be changed"),
       immutable(DRILL_ID, Visibility.ADMINS, "the record that marks a restore drill: it cannot be changed"),
       immutable(AUDIT_ID, Visibility.NOBODY, "part of the audit log: see 'swarmctl audit'"),
       // Last, as its prefix matches all the others.
@@ -115,7 +113,7 @@ public record InternalRecord(String key, Class<? extends Message> type, Optional
 
   private static InternalRecord resource(Extension kind, Predicate<Resource> parses, Visibility visibility, String usage) {
     return new InternalRecord(kind.getId(), Resource.class, Optional.of(kind), stored -> parses.test((Resource) stored),
-        visibility, Optional.empty(), usage);
+        visibility, usage);
   }
 
   private static Predicate<Resource> payload(Message content) {
@@ -125,15 +123,11 @@ public record InternalRecord(String key, Class<? extends Message> type, Optional
   private static InternalRecord secret(String id, Message content, String usage) {
     Predicate<Message> parses = stored ->
         UnreadableRecordException.skipping(() -> InternalSecrets.read(Optional.of((Secret) stored), content)).isPresent();
-    return new InternalRecord(id, Secret.class, Optional.empty(), parses, Visibility.NOBODY, Optional.empty(), usage);
+    return new InternalRecord(id, Secret.class, Optional.empty(), parses, Visibility.NOBODY, usage);
   }
 
   private static InternalRecord immutable(String id, Visibility visibility, String usage) {
-    return new InternalRecord(id, Extension.class, Optional.empty(), _ -> true, visibility, Optional.empty(), usage);
-  }
-
-  private InternalRecord needs(Need feature) {
-    return new InternalRecord(key, type, extension, parses, visibility, Optional.of(feature), usage);
+    return new InternalRecord(id, Extension.class, Optional.empty(), _ -> true, visibility, usage);
   }
 
   /** Empty for the objects of users, and for the extensions of kinds. */

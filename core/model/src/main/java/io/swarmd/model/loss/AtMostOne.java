@@ -16,9 +16,9 @@ public final class AtMostOne {
 
   private AtMostOne() {}
 
-  /** Whether the node stops the task by itself. Docker Engines and older releases do not, so replacements wait for them. */
+  /** Whether the node stops the task by itself. Docker Engines do not, so replacements wait for them. */
   public static boolean isStoppedBy(Node node, Task task) {
-    return NodeLoss.of(task) == NodeLoss.AT_MOST_ONE && Release.FIFTH.isKnownTo(node.getDescription());
+    return NodeLoss.of(task) == NodeLoss.AT_MOST_ONE && Release.isSupported(node);
   }
 
   /** How long an at-most-one task may run after its node has sent a heartbeat that was answered with this period. */

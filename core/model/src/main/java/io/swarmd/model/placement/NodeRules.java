@@ -17,13 +17,13 @@ import io.swarmd.model.engine.NewerOption;
 import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.files.PackedFiles;
 import io.swarmd.model.files.Upload;
-import io.swarmd.model.label.KnownLabels;
 import io.swarmd.model.node.DiskLabels;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.platform.PlatformMatch;
 import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.release.Additions;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.route.RouteProxy;
@@ -100,27 +100,30 @@ public enum NodeRules {
       case PROXY -> when(RouteProxy.is(labels), () -> swarmd("a proxy"));
       // Any other node would start the task in namespaces of its own.
       case NAMESPACES -> when(!SharedNamespace.owners(labels).isEmpty(), () -> NodeRule.of("swarmd for a shared namespace",
-          "no current swarmd with a Docker Engine",
-          node -> unpacksDirectories(node) && Release.SIXTH.isKnownTo(node.getDescription())));
-      // An older release would ignore the label.
-      case RELEASE -> KnownLabels.neededByNodes(labels).map(label -> NodeRule.of("a newer swarmd for label " + label.name(),
-          "swarmd too old", node -> !label.since().isUnknownTo(node.getDescription())));
+          "no swarmd with a Docker Engine", NodeRules::unpacksDirectories));
+      case RELEASE -> Optional.of(release(labels));
       case SETTINGS -> NodeRequirement.of(labels).map(need -> NodeRule.byCause(need.text(),
           "labels of the service not satisfied", node -> need.missingOn(node.getDescription()).orElse("")));
     };
   }
 
+  /** The previous release would ignore a new label, and nobody tests what earlier ones do with a task. */
+  private static NodeRule release(Annotations labels) {
+    Optional<String> added = Additions.CURRENT.labelIn(labels);
+    Predicate<Node> isBehind = added.isPresent() ? Release::isOutdated : Release::isTooOld;
+    return NodeRule.of(added.map(label -> "a newer swarmd for " + label).orElse(""), "swarmd too old", isBehind.negate());
+  }
+
   /** Other nodes would mount the packed data as it is, or an empty volume. */
   private static Optional<NodeRule> forDirectories(Task task, Annotations labels) {
     if (!Upload.in(task.getSpec().getContainer()).isEmpty()) {
-      return Optional.of(NodeRule.of("swarmd for uploaded directories", "no current swarmd with a Docker Engine",
-          node -> unpacksDirectories(node) && Upload.SINCE.isKnownTo(node.getDescription())));
+      return Optional.of(NodeRule.of("swarmd for uploaded directories", "no swarmd with a Docker Engine",
+          NodeRules::unpacksDirectories));
     }
     return when(labels.containsLabels(PackedFiles.LABEL),
         () -> NodeRule.of("swarmd for mounted directories", "no swarmd with a Docker Engine", NodeRules::unpacksDirectories));
   }
 
-  /** Whether the node does, once it runs a release that knows the label. */
   public static boolean unpacksDirectories(Node node) {
     return NetworkCarrier.of(node) != NetworkCarrier.DOCKER_ENGINE && EngineNeed.isMetBy(node.getDescription());
   }

@@ -55,10 +55,10 @@ public final class PortLimits {
     if (!hasMany && !HostAddresses.hasRanges(spec.getAnnotations())) {
       return Optional.empty();
     }
-    String older = nodes.stream().filter(node -> Release.EIGHTH.isUnknownTo(node.getDescription()))
+    String older = nodes.stream().filter(Release::isOutdated)
         .map(Release::nameWithVersion).sorted().collect(Collectors.joining(", "));
     String feature = hasMany ? "more than " + MAX_HOST_PORTS + " published ports" : "ranges in label " + HostAddresses.LABEL;
     return older.isEmpty() ? Optional.empty()
-        : Optional.of(feature + " need release " + Release.EIGHTH + " on all nodes: upgrade " + older);
+        : Optional.of(feature + " need release " + Release.CURRENT + " on all nodes: upgrade " + older);
   }
 }

@@ -67,7 +67,14 @@ public final class ProblemRules {
     return Optional.of(of(UPGRADE, UPGRADE, names(older), "still " + (older.size() == 1 ? "runs " : "run ")
         + older.stream().map(ProblemRules::version).distinct().collect(Collectors.joining(" or "))
         + ": the upgrade to " + version(newestFirst.getFirst()) + " is incomplete"
-        + (older.stream().anyMatch(ProblemRules::isManager) ? "; new features wait for the last manager" : "")).build());
+        + effectOf(older)).build());
+  }
+
+  private static String effectOf(List<Node> older) {
+    if (older.stream().anyMatch(ProblemRules::isManager)) {
+      return "; new features wait for the last manager";
+    }
+    return older.stream().anyMatch(Release::isTooOld) ? "; nodes before " + Release.PREVIOUS + " get no new tasks" : "";
   }
 
   private static String version(Node node) {

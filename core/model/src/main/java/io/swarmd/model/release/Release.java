@@ -3,7 +3,6 @@ package io.swarmd.model.release;
 import io.swarmd.api.JoinRequest;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
-import io.swarmd.model.node.NetworkLabels;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.text.VisibleText;
 import java.util.List;
@@ -58,15 +57,16 @@ public record Release(int number) implements Comparable<Release> {
     if (!node.getCanManage()) {
       return Optional.empty();
     }
-    // The first three report no number. Each is recognized by something that it was the first to report.
-    return Optional.of(node.getRelease() > 0 ? new Release(node.getRelease())
-        : node.getKnowsTeams() ? THIRD
-        : node.getEngine().containsLabels(NetworkLabels.CARRIES) ? SECOND : FIRST);
+    return Optional.of(reported(node.getRelease()));
   }
 
-  /** The first two releases send the same request, so both count as the first. */
   public static Release of(JoinRequest request) {
-    return request.getRelease() > 0 ? new Release(request.getRelease()) : request.getKnowsTeams() ? THIRD : FIRST;
+    return reported(request.getRelease());
+  }
+
+  /** The first three releases report no number. */
+  private static Release reported(int number) {
+    return new Release(Math.max(number, 1));
   }
 
   /** Whether the node runs a swarmd that is older than this program's release. */
@@ -82,6 +82,11 @@ public record Release(int number) implements Comparable<Release> {
   /** Whether the node runs a swarmd, and one that is not {@link #isTooOld too old}. */
   public static boolean isSupported(Node node) {
     return node.getDescription().getCanManage() && !isTooOld(node);
+  }
+
+  /** Whether the node runs a swarmd, and one that is not {@link #isOutdated outdated}. */
+  public static boolean isCurrent(Node node) {
+    return node.getDescription().getCanManage() && !isOutdated(node);
   }
 
   /** Why no rolling upgrade leads from this release to this program, and what to do. Empty if one does. */
@@ -111,14 +116,18 @@ public record Release(int number) implements Comparable<Release> {
 
   /** The version of the node's swarmd, which starts with that of its release. Empty for other nodes. */
   public static String versionOf(NodeDescription node) {
-    if (node.getVersion().isEmpty()) {
-      return of(node).map(Release::toString).orElse("");
+    if (!node.getCanManage()) {
+      return "";
     }
-    // Builds of 0.4 report 0.1.DATE.TIME, which users would take for release 0.1.
-    return node.getRelease() == FOURTH.number ? node.getVersion().replaceFirst("^0\\.1\\.", FOURTH + ".") : node.getVersion();
+    if (node.getRelease() == 0) {
+      return "before 0.4";
+    }
+    // Builds of 0.4 report 0.1.DATE.TIME.
+    String release = new Release(node.getRelease()).toString();
+    return node.getVersion().startsWith(release + ".") ? node.getVersion() : release;
   }
 
-  /** Such as "m2 (0.2)", for messages. */
+  /** Such as "m2 (0.7)", for messages. */
   public static String nameWithVersion(Node node) {
     return NodeName.of(node) + " (" + VisibleText.value(versionOf(node.getDescription())) + ")";
   }

@@ -5,13 +5,13 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The error for an operation that this release has changed, while a manager runs an earlier one. */
+/** The errors that say to finish an upgrade. */
 public final class UnfinishedUpgrade {
 
   private UnfinishedUpgrade() {}
 
   /**
-   * Returns the error, with the managers to upgrade. Empty if none is outdated.
+   * Returns the error for an operation that this release has changed, with the managers to upgrade. Empty if none is outdated.
    *
    * @param operation such as "a stack deploy"
    */
@@ -23,5 +23,10 @@ public final class UnfinishedUpgrade {
     }
     return Optional.of(operation + " needs swarmd " + Release.CURRENT + " on all managers: finish the upgrade of " + outdated
         + " with 'swarmctl cluster upgrade', or remove a manager that no longer exists");
+  }
+
+  /** Why a node with an earlier release cannot become a manager. */
+  public static String ofNewManager(Release release) {
+    return "its swarmd is of release " + release + ", and managers need " + Release.CURRENT + "; upgrade it first";
   }
 }

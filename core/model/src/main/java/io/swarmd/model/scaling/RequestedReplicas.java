@@ -64,11 +64,6 @@ public record RequestedReplicas(ServiceSpec spec, long count, Optional<ScalingSt
     return new RequestedReplicas(withCount(spec, requested), count, Optional.of(status.build()), warning);
   }
 
-  /** While some manager lacks autoscaling, the count is left to clients and helpers. */
-  public static RequestedReplicas unscaled(ServiceSpec spec) {
-    return unchanged(spec, Optional.empty());
-  }
-
   private static RequestedReplicas unchanged(ServiceSpec spec, Optional<ScalingStatus> status) {
     return new RequestedReplicas(spec, spec.getReplicated().getReplicas(), status, "");
   }

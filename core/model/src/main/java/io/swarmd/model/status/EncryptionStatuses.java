@@ -51,7 +51,7 @@ public final class EncryptionStatuses {
     if (NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE) {
       reason = "it is a stock Docker Engine";
       next = NextStep.REPLACE_ENGINE;
-    } else if (Release.EIGHTH.isKnownTo(node.getDescription()) && !node.getDescription().hasTunnel()) {
+    } else if (Release.isCurrent(node) && !node.getDescription().hasTunnel()) {
       reason = node.getDescription().getEngine().getLabelsOrDefault(NetworkLabels.ENCRYPTS_MISSING, "it has no tunnel");
       next = NextStep.ENABLE_WIREGUARD;
     } else {

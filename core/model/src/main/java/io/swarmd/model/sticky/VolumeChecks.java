@@ -8,7 +8,6 @@ import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.reason.TaskReason;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.task.TaskStates;
 import java.util.Optional;
 
@@ -21,8 +20,7 @@ public final class VolumeChecks {
 
   /** Whether the node stamps and checks its volumes. */
   public static boolean areMadeBy(Node node) {
-    return node.getDescription().getEngine().containsLabels(Sticky.COPIES_LABEL)
-        && !Release.FIFTH.isUnknownTo(node.getDescription());
+    return node.getDescription().getEngine().containsLabels(Sticky.COPIES_LABEL);
   }
 
   /**

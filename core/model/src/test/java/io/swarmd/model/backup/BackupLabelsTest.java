@@ -3,13 +3,7 @@ package io.swarmd.model.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.Mount;
-import io.swarmd.api.Secret;
-import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.api.v1.BackupTarget;
-import io.swarmd.model.feature.Need;
-import io.swarmd.model.release.Release;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -38,21 +32,5 @@ class BackupLabelsTest {
   void reportsInvalidLabel(String label, String value, String problem) {
     assertThat(BackupLabels.validate(with(label, value)).orElseThrow()).startsWith("volume db: label " + problem);
     assertThat(BackupLabels.of(with(label, value))).isEmpty();
-  }
-
-  @Test
-  void onlyReadOnlyTargetsWaitForTheFifthRelease() {
-    BackupTarget.Builder target = BackupTarget.newBuilder().setName("production");
-    assertThat(Need.of(Secret.getDefaultInstance(), TargetSecrets.secret(target.build()), () -> false)).isEmpty();
-    assertThat(Need.of(Secret.getDefaultInstance(), TargetSecrets.secret(target.setReadOnly(true).build()), () -> false))
-        .contains(Need.READ_ONLY_TARGET);
-  }
-
-  @Test
-  void onlyNewLabelsWaitForOlderManagers() {
-    ServiceSpec spec = with(BackupLabels.HOW, "live");
-    assertThat(Need.ofLabels(Service.getDefaultInstance(), spec).map(Need::release)).contains(Release.FOURTH);
-    assertThat(Need.ofLabels(Service.newBuilder().setSpec(spec).build(), spec)).isEmpty();
-    assertThat(Need.ofLabels(Service.getDefaultInstance(), ServiceSpec.getDefaultInstance())).isEmpty();
   }
 }

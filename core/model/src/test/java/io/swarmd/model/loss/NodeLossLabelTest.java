@@ -49,7 +49,7 @@ class NodeLossLabelTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"false, 0, false", "true, 4, false", "true, 5, true"})
+  @CsvSource({"false, 0, false", "true, 4, false", "true, 7, true"})
   void enginesAndOlderReleasesAreNotTrustedToStopATask(boolean isSwarmd, int release, boolean stops) {
     Node node = Node.newBuilder().setDescription(NodeDescription.newBuilder().setCanManage(isSwarmd).setRelease(release)).build();
     Task task = Task.newBuilder().setServiceAnnotations(spec("at-most-one").getAnnotations()).build();

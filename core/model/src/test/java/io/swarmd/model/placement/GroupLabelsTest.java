@@ -46,7 +46,7 @@ class GroupLabelsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"docker, 6, true", "docker, 5, false", "process, 6, false", "'', 0, false"})
+  @CsvSource({"docker, 8, true", "docker, 5, false", "process, 8, false", "'', 0, false"})
   void onlyCurrentNodesWithAnEngineShareNamespaces(String executor, int release, boolean allowed) throws Exception {
     Node.Builder node = Node.newBuilder();
     node.getDescriptionBuilder().setRelease(release).setCanManage(release > 0).getEngineBuilder()

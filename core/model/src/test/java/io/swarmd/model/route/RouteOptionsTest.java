@@ -3,10 +3,6 @@ package io.swarmd.model.route;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.swarmd.api.Service;
-import io.swarmd.api.ServiceSpec;
-import io.swarmd.model.feature.Need;
-import io.swarmd.model.release.Release;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import net.jqwik.api.ForAll;
@@ -54,15 +50,6 @@ class RouteOptionsTest {
   void rejectsInvalidOption(String label, String message) {
     assertThatThrownBy(() -> Route.parseAll(label.replace("LONG", "x".repeat(5000))))
         .isInstanceOf(IllegalArgumentException.class).hasMessageContaining(message);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"a.test users=staff, 4", "a.test hsts, 5", "a.test users=\"staff\", 5"})
-  void labelNeedsManagersThatCanReadIt(String label, int release) {
-    ServiceSpec.Builder spec = ServiceSpec.newBuilder();
-    spec.getAnnotationsBuilder().putLabels(Route.LABEL, label).putLabels("swarmd.sticky", "true");
-
-    assertThat(Need.ofLabels(Service.getDefaultInstance(), spec.build()).map(Need::release)).contains(new Release(release));
   }
 
   @ParameterizedTest

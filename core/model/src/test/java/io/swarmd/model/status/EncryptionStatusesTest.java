@@ -24,7 +24,7 @@ class EncryptionStatusesTest {
 
   private static Node.Builder swarmd(String name, String... unencrypted) {
     Node.Builder node = engine(name, PUBLIC);
-    node.getDescriptionBuilder().setCanManage(true).setRelease(Release.EIGHTH.number()).getEngineBuilder()
+    node.getDescriptionBuilder().setCanManage(true).setRelease(Release.CURRENT.number()).getEngineBuilder()
         .putLabels(NetworkLabels.CARRIES, NetworkLabels.OVERLAY);
     node.getDescriptionBuilder().getTunnelBuilder().setPort(51_821);
     node.getDescriptionBuilder().getNetworkBuilder().addAllUnencryptedNodeIds(List.of(unencrypted));

@@ -58,10 +58,10 @@ class VolumeChecksTest {
   @Test
   void aMoveRaisesTheGenerationIfTheTargetStampsItsVolumes() {
     Node.Builder target = Node.newBuilder();
-    target.getDescriptionBuilder().setCanManage(true).setRelease(Release.FIFTH.number()).getEngineBuilder()
+    target.getDescriptionBuilder().setCanManage(true).setRelease(Release.CURRENT.number()).getEngineBuilder()
         .putLabels(Sticky.COPIES_LABEL, "true");
     assertThat(HOME.movedTo(target.build())).isEqualTo(HomeData.confirmed("data", 3));
-    target.getDescriptionBuilder().setRelease(Release.FOURTH.number());
+    target.getDescriptionBuilder().clearEngine();
     assertThat(HOME.movedTo(target.build())).isEqualTo(HOME.reset());
   }
 }

@@ -6,12 +6,10 @@ import io.swarmd.api.Secret;
 import io.swarmd.model.access.RenewedLogins;
 import io.swarmd.model.backup.RestoredRecords;
 import io.swarmd.model.feature.InternalRecord;
-import io.swarmd.model.feature.Need;
 import io.swarmd.model.problem.Webhook;
 import io.swarmd.store.ReplicatedLog.Stored;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import io.swarmd.store.release.UpgradeGate;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -39,14 +37,13 @@ public final class Drill {
 
   /** The objects with which a drill starts. */
   public static List<Stored> of(List<Stored> backedUp) {
-    Stream<Stored> records =
-        Stream.of(RECORD, UpgradeGate.recordOf(Need.DRILL)).map(record -> new Stored(Table.EXTENSION, record));
-    return Stream.concat(backedUp.stream().filter(Drill::isKept).map(Drill::adjusted), records).toList();
+    Stream<Stored> kept = backedUp.stream().filter(Drill::isKept).map(Drill::adjusted);
+    return Stream.concat(kept, Stream.of(new Stored(Table.EXTENSION, RECORD))).toList();
   }
 
   private static boolean isKept(Stored stored) {
     return switch (stored.object()) {
-      case Extension extension -> !List.of(RECORD.getId(), UpgradeGate.RECORD).contains(extension.getId());
+      case Extension extension -> !extension.getId().equals(RECORD.getId());
       case Secret secret -> !secret.getId().startsWith(Webhook.PREFIX);
       default -> true;
     };

@@ -7,7 +7,6 @@ import io.swarmd.api.TaskState;
 import io.swarmd.model.node.Evacuations;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeFitness;
-import io.swarmd.model.release.Release;
 import io.swarmd.store.Change;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -49,7 +48,7 @@ public final class ImageCopies implements SoleImages {
   /** Whether the node can send images to others. */
   public static boolean servesImages(Node node) {
     return node.getDescription().getEngine().getLabelsOrDefault(NetworkCarrier.EXECUTOR_LABEL, "").equals("docker")
-        && !NodeFitness.down(node) && !Release.THIRD.isUnknownTo(node.getDescription());
+        && !NodeFitness.down(node);
   }
 
   /** Whether a task has begun to wait while it is prepared. Users may have removed its image from the nodes that had it. */

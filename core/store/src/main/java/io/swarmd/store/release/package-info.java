@@ -1,2 +1,2 @@
-/** Blocks writes that a manager of an older release would not understand. */
+/** The swarm's release, and what must not be written until it is raised. */
 package io.swarmd.store.release;

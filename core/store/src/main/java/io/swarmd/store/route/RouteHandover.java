@@ -8,7 +8,6 @@ import io.swarmd.api.v1.ReleasedRoutes;
 import io.swarmd.api.v1.ReleasedService;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.record.UnreadableRecordException;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.secret.InternalSecrets;
@@ -20,7 +19,6 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.Unit;
 import io.swarmd.store.access.Teams;
-import io.swarmd.store.release.UpgradeGate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -85,7 +83,7 @@ public final class RouteHandover {
     }
     Set<String> dropped = new HashSet<>(Route.names(labels));
     dropped.removeAll(Route.names(next.getAnnotations()));
-    if (dropped.isEmpty() || !UpgradeGate.isOpen(all, Release.FIFTH)) {
+    if (dropped.isEmpty()) {
       return List.of();
     }
     List<String> names = UnreadableRecordException.skipping(() -> RouteTable.of(all).served()).orElse(List.of()).stream()

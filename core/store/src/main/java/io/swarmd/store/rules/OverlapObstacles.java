@@ -10,7 +10,6 @@ import io.swarmd.model.network.FixedAddresses;
 import io.swarmd.model.network.HostNetwork;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeName;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.service.NodeLoss;
 import io.swarmd.model.sticky.Sticky;
@@ -27,7 +26,7 @@ public final class OverlapObstacles {
 
   /** A stock Engine sends traffic to every running task, and processes without networks compete for their ports. */
   public static Optional<String> ofNode(Node node) {
-    return when(NetworkCarrier.of(node) != NetworkCarrier.SWARMD || Release.THIRD.isUnknownTo(node.getDescription()),
+    return when(NetworkCarrier.of(node) != NetworkCarrier.SWARMD,
         "node " + NodeName.of(node) + " cannot switch traffic between tasks");
   }
 

@@ -51,11 +51,10 @@ public final class StateTransaction implements Transaction {
     }
     KindRules.checkCreate(state, object);
     requireFreeName(table, object);
-    UpgradeGate.Checked<T> checked = UpgradeGate.check(state, table, table.defaultInstance(), object);
-    T stamped = table.withMeta(checked.object(), created);
+    UpgradeGate.CURRENT.check(state, object);
+    T stamped = table.withMeta(object, created);
     put(table, stamped);
     changes.add(new Change.Created<>(table, stamped));
-    checked.firstUse().ifPresent(need -> UpgradeGate.record(this, need));
     return stamped;
   }
 
@@ -68,11 +67,10 @@ public final class StateTransaction implements Transaction {
     KindRules.checkUpdate(object);
     requireFreeName(table, object);
     Meta meta = created.toBuilder().setCreatedAt(table.meta(old).getCreatedAt()).build();
-    UpgradeGate.Checked<T> checked = UpgradeGate.check(state, table, old, object);
-    T stamped = table.withMeta(checked.object(), meta);
+    UpgradeGate.CURRENT.check(state, object);
+    T stamped = table.withMeta(object, meta);
     put(table, stamped);
     changes.add(new Change.Updated<>(table, stamped, old));
-    checked.firstUse().ifPresent(need -> UpgradeGate.record(this, need));
     return stamped;
   }
 

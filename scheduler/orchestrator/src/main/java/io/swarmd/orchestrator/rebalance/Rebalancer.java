@@ -9,7 +9,6 @@ import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.node.NodeConditions;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.placement.NodeRules;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.ServiceOption;
@@ -29,7 +28,6 @@ import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
 import io.swarmd.store.home.Homes;
 import io.swarmd.store.move.TaskMoves;
-import io.swarmd.store.release.UpgradeGate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -225,9 +223,6 @@ public final class Rebalancer {
       return;
     }
     refusals.putIfAbsent(service.getId(), new HashSet<>());
-    if (!UpgradeGate.isOpen(view, Release.SIXTH)) {
-      return;
-    }
     for (RebalancePlan.Move move : moves(service, Spreading::switchesTraffic, view)) {
       Step step = TaskMoves.firstStep(service, view.get(Table.NODE, move.old().getNodeId()).orElseThrow(), view);
       mover.beginRecorded(service, move.old(), move.target(), step, view, now);

@@ -49,6 +49,6 @@ final class Spreading {
   }
 
   static boolean switchesTraffic(Node node) {
-    return OverlapObstacles.ofNode(node).isEmpty() && Release.SIXTH.isKnownTo(node.getDescription());
+    return OverlapObstacles.ofNode(node).isEmpty() && Release.isSupported(node);
   }
 }

@@ -7,7 +7,6 @@ import io.swarmd.api.UpdateConfig.UpdateOrder;
 import io.swarmd.model.drift.TaskDrift;
 import io.swarmd.model.network.FixedAddresses;
 import io.swarmd.model.node.NodeFitness;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.service.NodeLoss;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
@@ -24,7 +23,6 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.home.Homes;
-import io.swarmd.store.release.UpgradeGate;
 import io.swarmd.store.rules.ServiceTraits;
 import io.swarmd.store.rules.TaskVerdict;
 import java.time.Duration;
@@ -61,9 +59,7 @@ public final class Handovers {
 
   /** Whether a stop-first update prepares the new task while one of the old ones keeps running. */
   static boolean canPrepare(Task next, Collection<Task> old, StoreView view) {
-    // An older leader would start the new task next to the old one.
-    return old.stream().anyMatch(task -> TaskVerdict.asReported(task).runs() && !isExclusive(task)) && !isExclusive(next)
-        && UpgradeGate.isOpen(view, Release.FIFTH);
+    return old.stream().anyMatch(task -> TaskVerdict.asReported(task).runs() && !isExclusive(task)) && !isExclusive(next);
   }
 
   /** With two such tasks in a slot, the new one would get no node, or not the best one. */

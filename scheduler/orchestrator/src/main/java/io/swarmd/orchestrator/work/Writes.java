@@ -7,7 +7,6 @@ import io.swarmd.api.v1.TaskLoss;
 import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.node.NodeFitness;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
@@ -16,7 +15,6 @@ import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
-import io.swarmd.store.release.UpgradeGate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -55,8 +53,7 @@ public final class Writes {
     for (Task task : tasks) {
       boolean runs = task.getStatus().getState() == TaskState.RUNNING && task.getDesiredState() == TaskState.RUNNING;
       Predicate<StoreView> silent = head -> head.get(Table.NODE, task.getNodeId()).filter(NodeFitness::mayReturn).isPresent();
-      // An older leader would take a lost task for a second one in its slot.
-      if (runs && silent.test(view) && UpgradeGate.isOpen(view, Release.FIFTH)) {
+      if (runs && silent.test(view)) {
         writes.add(new Unit.Require("node " + task.getNodeId() + " is still down", silent));
         writes.add(new Unit.Update<>(Table.TASK, TaskStates.withLoss(task, TaskLoss.LOST)));
       } else {

@@ -108,12 +108,8 @@ public final class ImageBackups extends Reconciler<String> {
     return UnneededImages.references(service.getSpec().getTask().getContainer()).toList();
   }
 
-  private static Optional<String> obstacle(Node node) {
-    return BackedUpVolumes.withoutRestic(node).or(() -> BackedUpVolumes.beforeSeventh(node));
-  }
-
   private static boolean isAble(Node node) {
-    return !NodeFitness.down(node) && obstacle(node).isEmpty();
+    return !NodeFitness.down(node) && BackedUpVolumes.inability(node).isEmpty();
   }
 
   @Override
@@ -175,7 +171,7 @@ public final class ImageBackups extends Reconciler<String> {
   private static ImageBackup begin(ImageBackup backup, Step step, List<Node> candidates, Instant now) {
     Node node = candidates.stream().filter(ImageBackups::isAble).findFirst().orElse(candidates.getFirst());
     ImageBackup.Builder begun = backup.toBuilder().setTriedAt(WireTime.timestamp(now));
-    obstacle(node).ifPresentOrElse(begun::setError, () -> begun.getRunBuilder().setId(now.toString()).setStep(step)
+    BackedUpVolumes.inability(node).ifPresentOrElse(begun::setError, () -> begun.getRunBuilder().setId(now.toString()).setStep(step)
         .setNodeId(node.getId()).getPlanBuilder().setTarget(backup.getTarget()));
     return begun.build();
   }

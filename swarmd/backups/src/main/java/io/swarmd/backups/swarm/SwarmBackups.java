@@ -3,6 +3,7 @@ package io.swarmd.backups.swarm;
 import static io.swarmd.model.backup.SwarmBackupRecord.id;
 
 import com.google.protobuf.Timestamp;
+import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
 import io.swarmd.api.v1.BackupPlace;
 import io.swarmd.api.v1.BackupPolicy;
@@ -19,6 +20,7 @@ import io.swarmd.model.stack.StackRecord;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Change;
+import io.swarmd.store.Index;
 import io.swarmd.store.Interest;
 import io.swarmd.store.Outcome;
 import io.swarmd.store.Records;
@@ -30,7 +32,6 @@ import io.swarmd.store.control.CallPolicy;
 import io.swarmd.store.control.Reconciler;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.group.ManagerGroup.Member;
-import io.swarmd.store.release.UpgradeGate;
 import io.swarmd.store.stack.StoredStacks;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -90,8 +91,12 @@ public final class SwarmBackups extends Reconciler<String> {
   @Override
   public boolean isWokenBy(Change<?> change, StoreView after) {
     return change.id().equals(KEY) || change.id().equals(Policy.ID) || TargetSecrets.is(change.object())
-        || UpgradeGate.isChangedBy(change) || change.id().equals(BackupPolicies.ID)
+        || isOfManager(change) || change.id().equals(BackupPolicies.ID)
         || (change.id().startsWith(StackRecord.id("")) && after.get(Table.RESOURCE, BackupPolicies.ID).isPresent());
+  }
+
+  private static boolean isOfManager(Change<?> change) {
+    return change.wasOrIs(Node.class, node -> !Index.NODE_BY_ROLE.keys().apply(node).isEmpty());
   }
 
   /** When the backup policy was last changed, or a stack that it covers was deployed. */

@@ -13,13 +13,10 @@ import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.backup.SwarmBackupRecord;
-import io.swarmd.model.feature.Need;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Records;
-import io.swarmd.store.StoreException;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
-import io.swarmd.store.release.UpgradeGate;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -43,10 +40,7 @@ public final class SwarmBackupsService extends SwarmBackupsGrpc.SwarmBackupsImpl
 
   @Override
   public void requestSwarmBackup(RequestSwarmBackupRequest request, StreamObserver<SwarmBackupState> observer) {
-    calls.write(observer, () -> tx -> {
-      requireNewManagers(tx);
-      return change(tx, state -> state.setRequests(state.getRequests() + 1));
-    });
+    calls.write(observer, () -> tx -> change(tx, state -> state.setRequests(state.getRequests() + 1)));
   }
 
   /** This is a write, so that the audit log records who got the keys. */
@@ -59,16 +53,8 @@ public final class SwarmBackupsService extends SwarmBackupsGrpc.SwarmBackupsImpl
     });
   }
 
-  /** No backup is created while a manager runs an older release. The keys of earlier backups are still shown. */
-  private static void requireNewManagers(Transaction tx) {
-    UpgradeGate.rejection(tx, Need.SWARM_BACKUPS).ifPresent(why -> {
-      throw new StoreException(StoreException.Reason.OLDER_MANAGERS, why);
-    });
-  }
-
   private SwarmBackupState change(Transaction tx, UnaryOperator<SwarmBackupState.Builder> change) {
     if (tx.get(Table.SECRET, SwarmBackupRecord.KEY_ID).isEmpty()) {
-      requireNewManagers(tx);
       tx.create(Table.SECRET, SwarmBackupRecord.newKey(secrets));
     }
     Optional<Resource> stored = tx.get(Table.RESOURCE, SwarmBackupRecord.ID);

@@ -20,7 +20,6 @@ import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.TargetSecrets;
-import io.swarmd.model.feature.Need;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
@@ -35,7 +34,6 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.access.StoredPolicy;
 import io.swarmd.store.backup.Drill;
-import io.swarmd.store.release.UpgradeGate;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -179,9 +177,6 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
       // It has the original's id, and so would take that swarm's backups for its own, and prune them.
       throw Refusal.failedPrecondition(Drill.refusal("write to backup targets") + ": add --read-only");
     }
-    UpgradeGate.rejection(view, target.getReadOnly() ? Need.READ_ONLY_TARGET : Need.BACKUPS).ifPresent(why -> {
-      throw Refusal.failedPrecondition(why);
-    });
     if (view.get(Table.SECRET, TargetSecrets.id(name)).isPresent()) {
       throw Refusal.alreadyExists("backup target " + name + " exists");
     }

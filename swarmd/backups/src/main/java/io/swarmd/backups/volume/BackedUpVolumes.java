@@ -63,11 +63,6 @@ public final class BackedUpVolumes {
     return view.all(Table.CLUSTER).stream().map(Cluster::getId).findFirst().orElse("");
   }
 
-  /** Whether the node ignores cancellation and downtime limits, and prunes the backups of all swarms alike. */
-  static boolean isOlder(Node node) {
-    return Release.FIFTH.isUnknownTo(node.getDescription());
-  }
-
   public static Collection<Resource> resources(StoreView view) {
     return view.find(Index.RESOURCE_BY_KIND, Index.kindKey(VolumeBackup.KIND));
   }
@@ -140,22 +135,19 @@ public final class BackedUpVolumes {
     if (target.get().getReadOnly()) {
       return Optional.of("target " + target.get().getName() + " is read-only");
     }
-    boolean isNew = BackupLabels.pausesTasks(plan) || (!BackupLabels.isDump(plan) && StackData.of(volume, view).isHostPath());
     return Homes.named(volume, view).isEmpty() ? Optional.of(noHome(volume))
-        : home(volume, view).flatMap(node -> withoutRestic(node).or(() -> beforeSeventh(node).filter(_ -> isNew)));
+        : home(volume, view).flatMap(BackedUpVolumes::inability);
   }
 
   static String noHome(String volume) {
     return "it has no home: run \"swarmctl volume home " + volume + " NODE\"";
   }
 
-  /** Such a node has neither the pause mode nor host paths, and needs the readers stopped too. */
-  public static Optional<String> beforeSeventh(Node node) {
-    return Release.SEVENTH.isUnknownTo(node.getDescription())
-        ? Optional.of("node " + Release.nameWithVersion(node) + " needs swarmd 0.7 for this: upgrade it") : Optional.empty();
-  }
-
-  public static Optional<String> withoutRestic(Node node) {
+  /** Why the node cannot take part in backups and restores. */
+  public static Optional<String> inability(Node node) {
+    if (Release.isTooOld(node)) {
+      return Optional.of("node " + Release.nameWithVersion(node) + " needs an upgrade of swarmd");
+    }
     return node.getDescription().getEngine().containsLabels(VolumeBackup.RESTIC_LABEL) ? Optional.empty()
         : Optional.of("node " + NodeName.of(node) + " has no restic, or no swarmd that can run it for its Engine");
   }

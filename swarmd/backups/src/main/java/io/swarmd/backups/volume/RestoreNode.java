@@ -26,7 +26,7 @@ final class RestoreNode {
   /** @param visible has the services that the caller may learn of */
   static Node of(VolumeBackupRequest request, StoreView view, StoreView visible) {
     String volume = request.getVolume();
-    List<Node> able = view.all(Table.NODE).stream().filter(node -> BackedUpVolumes.withoutRestic(node).isEmpty()).toList();
+    List<Node> able = view.all(Table.NODE).stream().filter(node -> BackedUpVolumes.inability(node).isEmpty()).toList();
     Optional<VolumeHome> home = Homes.named(volume, view).filter(its -> !its.isForgotten());
     Node node = !request.getNodeId().isEmpty()
         ? view.get(Table.NODE, request.getNodeId()).orElseThrow(() -> Refusal.notFound("node", request.getNodeId()))
@@ -37,8 +37,7 @@ final class RestoreNode {
     if (NodeFitness.down(node)) {
       throw Refusal.failedPrecondition("node " + NodeName.of(node) + " is down");
     }
-    boolean isHostPath = StackData.of(volume, view).isHostPath();
-    BackedUpVolumes.withoutRestic(node).or(() -> BackedUpVolumes.beforeSeventh(node).filter(_ -> isHostPath)).ifPresent(why -> {
+    BackedUpVolumes.inability(node).ifPresent(why -> {
       throw Refusal.failedPrecondition(why);
     });
     if (Teams.policy(view).flatMap(rules -> rules.ownerOf(VolumeNames.owner(volume)))

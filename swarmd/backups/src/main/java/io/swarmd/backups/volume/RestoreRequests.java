@@ -18,13 +18,10 @@ import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.model.backup.SnapshotHistory;
 import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.backup.VolumeBackup;
-import io.swarmd.model.feature.Need;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Transaction;
-import io.swarmd.store.release.UpgradeGate;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Collections;
@@ -84,9 +81,6 @@ final class RestoreRequests {
   /** @param begun from {@link RunRequests#newRun} */
   static VolumeRun undo(VolumeBackupRequest request, VolumeRun begun, Transaction tx) {
     Transaction all = Calls.unfiltered(tx);
-    UpgradeGate.rejection(all, Need.UNDO_RESTORE).ifPresent(why -> {
-      throw Refusal.failedPrecondition(why);
-    });
     VolumeBackupState.Builder state = state(all, request.getVolume());
     VolumeClaim undo = request.getSourceVolume().isEmpty() ? state.getUndo() : earlierFiles(request, state, all);
     if (request.getSourceVolume().isEmpty() && !VolumeBackup.canUndo(state.build())) {
@@ -94,9 +88,6 @@ final class RestoreRequests {
           + " has no restore to undo: replaced files are kept for a day");
     }
     Node node = RestoreNode.of(request.toBuilder().setNodeId(undo.getNodeId()).build(), all, tx);
-    if (BackedUpVolumes.isOlder(node)) {
-      throw Refusal.failedPrecondition("node " + Release.nameWithVersion(node) + " cannot undo a restore: upgrade it first");
-    }
     VolumeRun.Builder run = begun.toBuilder().setStep(VolumeRun.Step.STOP);
     stamp(run, undo.getIdentity(), undo.getGeneration(), state, all);
     return begin(all, request.getVolume(), run.setUndo(undo).setNodeId(node.getId()).setSpare(undo.getName())

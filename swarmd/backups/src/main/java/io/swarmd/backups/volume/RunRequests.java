@@ -54,7 +54,7 @@ final class RunRequests {
     VolumeBackupPlan plan = VolumeBackupPlan.newBuilder().setTarget(target(request, false, all).getName()).build();
     Optional<Node> home = BackedUpVolumes.home(volume, all).filter(node -> !NodeFitness.down(node));
     Optional<String> obstacle = home.isEmpty() ? Optional.of("no node that is up has it")
-        : BackedUpVolumes.withoutRestic(home.get()).or(() -> BackedUpVolumes.beforeSeventh(home.get()));
+        : BackedUpVolumes.inability(home.get());
     if (obstacle.isPresent()) {
       throw Refusal.failedPrecondition("cannot test the backup of " + VolumeNames.describe(volume) + ": " + obstacle.get());
     }

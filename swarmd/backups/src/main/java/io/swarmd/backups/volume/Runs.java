@@ -134,7 +134,7 @@ final class Runs {
       finish(state, "", now);
       return swapped(state, answer, node, view, now);
     } else if (run.getStep() == Step.SAVE) {
-      saved(state, node, now);
+      saved(state, now);
     } else if (!run.getCancelReason().isEmpty()) {
       finish(state, run.getCancelReason(), now);
     } else if (run.getStep() == Step.FETCH && run.getTogetherCount() > 0) {
@@ -181,15 +181,13 @@ final class Runs {
       enterStep(state, Step.WAIT, now);
     } else {
       enterStep(state, Step.STOP, now);
-      if (!BackedUpVolumes.isOlder(node)) {
-        state.getRunBuilder().setStopDeadline(WireTime.timestamp(now.plus(BackupLabels.maxDowntime(plan))));
-      }
+      state.getRunBuilder().setStopDeadline(WireTime.timestamp(now.plus(BackupLabels.maxDowntime(plan))));
     }
   }
 
-  private static void saved(VolumeBackupState.Builder state, Node node, Instant now) {
+  private static void saved(VolumeBackupState.Builder state, Instant now) {
     state.setSaved(WireTime.timestamp(now)).clearOwed().clearRetryAt();
-    if (BackedUpVolumes.isOlder(node) || !state.getRun().getCancelReason().isEmpty()) {
+    if (!state.getRun().getCancelReason().isEmpty()) {
       finish(state, "", now);
     } else {
       enterStep(state, Step.TIDY, now);

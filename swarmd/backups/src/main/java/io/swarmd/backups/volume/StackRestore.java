@@ -13,12 +13,10 @@ import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.model.backup.StackCopy;
 import io.swarmd.model.backup.StackSnapshots;
-import io.swarmd.model.feature.Need;
 import io.swarmd.model.stack.StackRecord;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Transaction;
-import io.swarmd.store.release.UpgradeGate;
 import io.swarmd.store.stack.StoredStacks;
 import java.time.Instant;
 import java.util.Comparator;
@@ -83,9 +81,6 @@ record StackRestore(RestoreStackRequest request, DataRights rights) {
   /** @param repositories by the name of the target */
   RestoreStackResponse begin(Map<String, Repository> repositories, VolumeRun run, Transaction tx) {
     Transaction all = Calls.unfiltered(tx);
-    UpgradeGate.rejection(all, Need.STACK_BACKUPS).ifPresent(why -> {
-      throw Refusal.failedPrecondition(why);
-    });
     if (request.getUndo()) {
       return new StackUndo(request.getStack(), currentData(all), rights).begin(run, tx);
     }

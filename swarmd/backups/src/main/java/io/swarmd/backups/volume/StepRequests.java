@@ -22,9 +22,8 @@ final class StepRequests {
   static VolumeStepCall of(VolumeBackupState.Builder state, Node node, StoreView view, Instant now) {
     String volume = state.getVolume();
     VolumeRun run = state.getRun();
-    // An older node would start the step again if any field of the run changed.
     VolumeStepCall.Builder call = VolumeStepCall.newBuilder().setVolume(volume).setSwarmId(BackedUpVolumes.swarmId(view))
-        .setRun(BackedUpVolumes.isOlder(node) ? VolumeBackup.stepOf(run) : run).setClaim(Runs.claim(volume, view));
+        .setRun(run).setClaim(Runs.claim(volume, view));
     StackData data = StackData.of(volume, view);
     call.setStack(data.stack()).putAllVolumeOptions(data.bindOptions());
     BackedUpVolumes.target(volume, run, view)

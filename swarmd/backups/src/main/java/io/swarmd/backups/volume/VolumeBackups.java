@@ -264,7 +264,7 @@ public final class VolumeBackups extends Reconciler<String> {
 
   /** The node has no work in this step, so the leader may end the run. */
   private List<Unit.Write> stop(VolumeBackupState.Builder state, Node node, StoreView view, Instant now) {
-    VolumeTasks users = VolumeTasks.of(state.getVolume(), node.getId(), view).stoppedBy(state.getRun(), node);
+    VolumeTasks users = VolumeTasks.of(state.getVolume(), node.getId(), view).stoppedBy(state.getRun());
     if (NodeFitness.down(node)) {
       setUnreachable(state, true, now);
       Runs.finish(state, "node " + NodeName.of(node) + " is down", now);

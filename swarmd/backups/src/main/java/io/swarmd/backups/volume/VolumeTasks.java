@@ -1,7 +1,6 @@
 package io.swarmd.backups.volume;
 
 import io.swarmd.api.Mount;
-import io.swarmd.api.Node;
 import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
@@ -48,8 +47,8 @@ record VolumeTasks(String volume, List<Task> tasks, StoreView view) {
   }
 
   /** Those that a run has to stop. Readers do not disturb a backup. */
-  VolumeTasks stoppedBy(VolumeRun run, Node node) {
-    if (VolumeBackup.isRestore(run) || BackedUpVolumes.beforeSeventh(node).isPresent()) {
+  VolumeTasks stoppedBy(VolumeRun run) {
+    if (VolumeBackup.isRestore(run)) {
       return this;
     }
     return new VolumeTasks(volume,

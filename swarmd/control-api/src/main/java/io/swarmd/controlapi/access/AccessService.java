@@ -63,7 +63,6 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
   private final Environment environment;
   private final Calls calls;
   private final Store store;
-  private final ManagerGroup managers;
   private final StoredPolicy policies = new StoredPolicy();
   private final Supplier<CompletableFuture<List<String>>> unconfirmed;
 
@@ -84,7 +83,6 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
     this.calls = new Calls(environment, store, managers, workers);
     this.environment = environment;
     this.store = store;
-    this.managers = managers;
   }
 
   @Override
@@ -92,10 +90,6 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
     calls.writeThen(observer, () -> {
       Policy policy = checked(request);
       return snapshot -> {
-        List<String> older = OlderManagers.in(snapshot, managers);
-        if (!older.isEmpty()) {
-          throw Refusal.failedPrecondition(unenforced(older));
-        }
         List<String> warnings = warnings(policy, snapshot);
         return CompletableFuture.completedFuture(tx -> {
           store(tx, withStoredRevocations(policy, tx));
@@ -119,11 +113,6 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
       throw Refusal.invalidArgument(faults.stream().limit(MAX_LISTED).map(String::valueOf).collect(Collectors.joining("; ")));
     }
     return new Policy(request.getPolicy());
-  }
-
-  private static String unenforced(List<String> older) {
-    return "managers of an older release would not enforce the policy, and these have not reported a newer one: "
-        + String.join(", ", older) + "; upgrade and start them, or demote them";
   }
 
   private static List<String> warnings(Policy policy, StoreView view) {
@@ -180,11 +169,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
   public void getPolicy(GetPolicyRequest request, StreamObserver<GetPolicyResponse> observer) {
     calls.read(observer, () -> view -> {
       GetPolicyResponse.Builder answer = GetPolicyResponse.newBuilder();
-      policies.in(view).ifPresent(policy -> {
-        answer.setPolicy(policy.message()).addAllWarnings(warnings(policy, view));
-        Optional.of(OlderManagers.in(view, managers)).filter(older -> !older.isEmpty())
-            .ifPresent(older -> answer.addWarnings(unenforced(older)));
-      });
+      policies.in(view).ifPresent(policy -> answer.setPolicy(policy.message()).addAllWarnings(warnings(policy, view)));
       if (request.getWithUses()) {
         Teams.usageByTeam(view).forEach((team, use) -> answer.putUses(team, TeamQuota.newBuilder().setNanoCpus(use.nanoCpus())
             .setMemoryBytes(use.memoryBytes()).setTasks(use.tasks()).build()));

@@ -22,7 +22,7 @@ public final class Failure {
     return switch (FailureCause.of(failure)) {
       case StatusRuntimeException refused -> refused.getStatus();
       case StatusException refused -> refused.getStatus();
-      case StoreException refused when refused.reason() == StoreException.Reason.OLDER_MANAGERS ->
+      case StoreException refused when refused.reason() == StoreException.Reason.UPGRADING ->
           Status.FAILED_PRECONDITION.withDescription(refused.getMessage());
       case StoreException refused -> Status.UNKNOWN.withDescription(refused.getMessage());
       case UnreadableRecordException unreadable -> Status.FAILED_PRECONDITION.withDescription(unreadable.getMessage());

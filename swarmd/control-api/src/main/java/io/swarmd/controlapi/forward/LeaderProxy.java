@@ -13,12 +13,12 @@ import io.swarmd.identity.Caller;
 import io.swarmd.identity.authorization.ForwardedIdentity;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.reason.ReasonCode;
-import io.swarmd.model.release.Release;
+import io.swarmd.model.release.Additions;
 import io.swarmd.proto.ReasonTrailer;
 import io.swarmd.store.Store;
-import io.swarmd.store.Table;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.group.ManagerGroup.Member;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
@@ -36,7 +36,7 @@ import java.util.function.Supplier;
 public final class LeaderProxy implements ServerInterceptor {
 
   private final Port port;
-  private final Store store;
+  private final UpgradeGuard upgrades;
   private final LeaderSearch search;
   private final LeaderChannels channels;
   private final PendingRelays relays;
@@ -44,19 +44,17 @@ public final class LeaderProxy implements ServerInterceptor {
   public LeaderProxy(
       Port port, Environment environment, Store store, ManagerGroup managers, LeaderChannels channels) {
     this.port = port;
-    this.store = store;
     this.channels = channels;
     this.relays = new PendingRelays(managers);
     this.search = new LeaderSearch(port, environment, store, managers, channels);
+    this.upgrades = new UpgradeGuard(store, Additions.CURRENT, task -> search.after(Duration.ZERO, task));
   }
 
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    if (!port.forwards(call.getMethodDescriptor().getServiceName())) {
-      return next.startCall(call, headers);
-    }
-    return start(call, headers, next, 0);
+    boolean needsLeader = port.forwards(call.getMethodDescriptor().getServiceName());
+    return upgrades.guard(call, needsLeader ? start(call, headers, next, 0) : next.startCall(call, headers));
   }
 
   /** @param attempts how often this manager has tried the call itself */
@@ -83,21 +81,13 @@ public final class LeaderProxy implements ServerInterceptor {
     return StatusesGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName());
   }
 
-  private boolean lacksStatuses(Member leader) {
-    return store.view().get(Table.NODE, leader.nodeId()).filter(node -> Release.FIFTH.isUnknownTo(node.getDescription()))
-        .isPresent();
-  }
-
   private <Q, R> ServerCall.Listener<Q> proceed(
       Target target, ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next, int attempts) {
     return switch (target) {
       case Target.Here _ when mayStartAgain(call, attempts) -> LocalAttempt.start(call, local -> next.startCall(local, headers),
           () -> start(call, headers, next, attempts + 1), search);
       case Target.Here here -> next.startCall(call, headers);
-      case Target.There there when asksForStatuses(call) && lacksStatuses(there.leader()) -> next.startCall(call, headers);
-      case Target.There there -> OlderLeader.of(store, there.leader())
-          .map(older -> older.guard(call, guarded -> forward(there.leader(), guarded, headers, next)))
-          .orElseGet(() -> forward(there.leader(), call, headers, next));
+      case Target.There there -> forward(there.leader(), call, headers, next);
     };
   }
 

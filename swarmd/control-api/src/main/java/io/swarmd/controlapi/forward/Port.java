@@ -31,6 +31,11 @@ public enum Port {
     return serviceName != null && forwarded.contains(serviceName);
   }
 
+  /** Whether the service is one that the leader offers to users, and that nodes never call. */
+  static boolean isOnlyForUsers(String serviceName) {
+    return CONTROL_SOCKET.forwards(serviceName) && !REMOTE.forwards(serviceName);
+  }
+
   /** Returns the error for a missing leader: the long text is for people, who use only the control socket. */
   StatusRuntimeException refusal(LeaderAbsence absence) {
     return this == CONTROL_SOCKET ? absence.explainedRefusal() : LeaderAbsence.refusal();

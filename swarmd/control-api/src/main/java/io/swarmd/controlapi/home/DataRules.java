@@ -6,12 +6,10 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.AdviseOnServiceResponse;
 import io.swarmd.controlapi.call.Calls;
 import io.swarmd.model.constraint.Constraint;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.home.MountedVolumes;
-import io.swarmd.store.release.UpgradeGate;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -23,7 +21,7 @@ public final class DataRules {
   /** The service, marked to wait if it takes a database over from a task that has not ended. */
   public static Service heldForHandover(Transaction tx, Service service) {
     boolean waits = hasMounts(service.getSpec()) && VolumeWriter.isActive(service.getSpec())
-        && MountedVolumes.awaitingHandover(service, Calls.unfiltered(tx)).isPresent() && UpgradeGate.isOpen(tx, Release.THIRD);
+        && MountedVolumes.awaitingHandover(service, Calls.unfiltered(tx)).isPresent();
     return waits ? service.toBuilder().setWaitsForOthers(true).build() : service;
   }
 

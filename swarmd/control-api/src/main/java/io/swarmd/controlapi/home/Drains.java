@@ -15,7 +15,6 @@ import io.swarmd.model.access.Rights;
 import io.swarmd.model.node.Evacuations;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.proto.CallingUser;
@@ -24,7 +23,6 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.home.Homes;
 import io.swarmd.store.move.TaskMoves;
-import io.swarmd.store.release.UpgradeGate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,7 +74,7 @@ record Drains(Environment environment, VolumeNodes nodes) {
       Node.Builder changed = stored.toBuilder();
       changed.getSpecBuilder().setAvailability(NodeSpec.Availability.DRAIN);
       Node drained = changed.build();
-      if (request.hasTimeout() && UpgradeGate.isOpen(all, Release.SIXTH)) {
+      if (request.hasTimeout()) {
         drained = Evacuations.startOrSkip(drained, Cause.DRAIN, WireTime.duration(request.getTimeout()), environment.now());
       } else if (!NodeFitness.drained(stored) && hasOthers) {
         drained = Nodes.withEvacuation(drained, all, environment.now());

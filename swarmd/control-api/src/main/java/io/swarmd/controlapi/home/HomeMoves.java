@@ -19,7 +19,6 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.home.HomeChoice;
 import io.swarmd.store.home.Homes;
-import io.swarmd.store.release.UpgradeGate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -62,12 +61,11 @@ public final class HomeMoves {
         staying.add(obstacle.get());
         continue;
       }
-      Release needed = leaving.stream().anyMatch(paths::containsKey) ? Release.SEVENTH : Release.FOURTH;
       // An earlier move may have moved some of them already, or be in progress.
       Set<String> others = group.stream().map(name -> homes.get(name).nodeId()).filter(id -> !id.equals(source.getId()))
           .collect(Collectors.toSet());
       Predicate<Node> allowed = node -> !node.getId().equals(source.getId()) && Sticky.copies(node)
-          && !needed.isUnknownTo(node.getDescription()) && (wanted.isEmpty() || node.getId().equals(wanted))
+          && (wanted.isEmpty() || node.getId().equals(wanted))
           && others.stream().allMatch(node.getId()::equals);
       String before = homes.get(leaving.getFirst()).movesTo();
       Node target = choice.of(users, allowed.and(node -> node.getId().equals(before))).or(() -> choice.of(users, allowed))
@@ -122,8 +120,8 @@ public final class HomeMoves {
   }
 
   private static Optional<String> pathObstacle(String name, Node source, Map<String, String> paths, StoreView view) {
-    if (Release.SEVENTH.isUnknownTo(source.getDescription()) || !UpgradeGate.isOpen(view, Release.SEVENTH)) {
-      return Optional.of("its node and all managers need swarmd " + Release.SEVENTH + " for that");
+    if (Release.isTooOld(source)) {
+      return Optional.of("its node needs an upgrade of swarmd");
     }
     // Only the directories of one stack are known to contain each other when their tasks are placed.
     return paths.keySet().stream().filter(other -> !other.equals(name) && !HostPaths.overlap(name, other))

@@ -26,7 +26,6 @@ import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.sticky.SlotHome;
 import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.model.sticky.VolumeHome;
@@ -42,7 +41,6 @@ import io.swarmd.store.Transaction;
 import io.swarmd.store.access.StoredPolicy;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.home.Homes;
-import io.swarmd.store.release.UpgradeGate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -223,7 +221,7 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
     if (!hasHome && nodeNames.isEmpty()) {
       throw Refusal.notFound("volume", name);
     }
-    if (!hasHome && UpgradeGate.isOpen(tx, Release.FOURTH)) {
+    if (!hasHome) {
       // The audit log has only calls that write.
       HomeRecords.put(tx, VolumeHome.undecided(name));
     }

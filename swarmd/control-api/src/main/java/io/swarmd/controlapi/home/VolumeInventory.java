@@ -16,10 +16,8 @@ import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.backup.VolumeBackup;
-import io.swarmd.model.feature.Need;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.sticky.VolumeChecks;
 import io.swarmd.model.sticky.VolumeHome;
@@ -32,7 +30,6 @@ import io.swarmd.store.Table;
 import io.swarmd.store.backup.SafeBackup;
 import io.swarmd.store.group.ManagerGroup;
 import io.swarmd.store.home.Homes;
-import io.swarmd.store.release.UpgradeGate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -63,10 +60,7 @@ public record VolumeInventory(Environment environment, Store store, ManagerGroup
     if (request.getServicesCount() > MAX_PLANNED_SERVICES) {
       throw Refusal.invalidArgument("services: more than " + MAX_PLANNED_SERVICES + " in one request");
     }
-    // An older leader would pin a missing directory without having it created.
-    PlanHomesRequest supported =
-        UpgradeGate.isOpen(store.view(), Release.SIXTH) ? request : request.toBuilder().clearHostDirectories().build();
-    return HomePlan.of(supported, servicesOf(request.getStack(), view), view.all(Table.NODE), query -> {
+    return HomePlan.of(request, servicesOf(request.getStack(), view), view.all(Table.NODE), query -> {
       VolumeHomesService.checkNames(query.getNamesList());
       return list(query.build(), view, rights).toBuilder().setNodeId(managerId).build();
     });
@@ -88,8 +82,7 @@ public record VolumeInventory(Environment environment, Store store, ManagerGroup
     boolean all = request.getNamesCount() == 0;
     SortedSet<String> names = new TreeSet<>(all ? storedNames(view) : request.getNamesList());
     names.removeIf(visible.negate());
-    ListLocalVolumesResponse.Builder response = ListLocalVolumesResponse.newBuilder()
-        .setNoHomes(UpgradeGate.rejection(store.view(), Need.VOLUME_HOMES).orElse("")).setNodeId(ownNodeId());
+    ListLocalVolumesResponse.Builder response = ListLocalVolumesResponse.newBuilder().setNodeId(ownNodeId());
     Map<String, List<VolumeCopy>> copies = new HashMap<>();
     Map<String, NodeVolumes> answers = new LinkedHashMap<>();
     if (!request.getStoredOnly() && (all || !names.isEmpty())) {

@@ -8,7 +8,6 @@ import io.swarmd.api.v1.UnaskedNode;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
-import io.swarmd.model.release.Release;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.Comparator;
@@ -22,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 public interface VolumeNodes {
   /** For swarms whose nodes have no local volumes. */
   VolumeNodes NONE = (_, _) -> CompletableFuture.completedFuture(Map.of());
-
 
   /** Completes in bounded time, with the responses by node id. A failed node's response contains the reason. */
   CompletableFuture<Map<String, NodeVolumes>> query(List<String> nodeIds, LocalVolumesCall call);
@@ -39,9 +37,6 @@ public interface VolumeNodes {
   static Optional<UnaskedNode> skipReason(Node node) {
     if (NetworkCarrier.of(node) == NetworkCarrier.DOCKER_ENGINE) {
       return Optional.of(skipped(node, "it is a stock Docker Engine", false));
-    }
-    if (Release.FOURTH.isUnknownTo(node.getDescription())) {
-      return Optional.of(skipped(node, "its swarmd is too old", false));
     }
     return node.getStatus().getState() == NodeStatus.State.READY ? Optional.empty()
         : Optional.of(skipped(node, NodeFitness.down(node) ? "it is down" : "it is not connected", true));

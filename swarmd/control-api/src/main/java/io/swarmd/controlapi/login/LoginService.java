@@ -32,14 +32,12 @@ import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.RenewedLogins;
 import io.swarmd.model.access.Revocations;
 import io.swarmd.model.digest.Sha256;
-import io.swarmd.model.feature.Need;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Index;
 import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
-import io.swarmd.store.release.UpgradeGate;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -128,7 +126,7 @@ public final class LoginService extends LoginGrpc.LoginImplBase {
     requireRole(checked, rules);
     User user = LoginState.withFewGroups(checked.getUser(), rules.message());
     ByteString digest = state.digest(view).orElseThrow();
-    if (request.getRefreshToken().isEmpty() || !UpgradeGate.isOpen(view, Need.RENEWED_LOGINS.release())) {
+    if (request.getRefreshToken().isEmpty()) {
       return new NewLogin(user, digest, Optional.empty());
     }
     // A repeated call must not store the token twice.

@@ -24,6 +24,7 @@ import io.swarmd.model.certificate.CertificateFields;
 import io.swarmd.model.node.Evacuations;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.release.Release;
+import io.swarmd.model.release.UnfinishedUpgrade;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -33,7 +34,6 @@ import io.swarmd.store.group.ManagerGroup.Member;
 import io.swarmd.store.group.Quorum;
 import io.swarmd.store.home.MountedVolumes;
 import io.swarmd.store.move.TaskMoves;
-import io.swarmd.store.release.UpgradeGate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +99,7 @@ public final class Nodes {
               .anyMatch(other -> !other.getId().equals(seen.getId()) && TaskMoves.isAvailable(other));
       return tx -> {
         Node stored = find(tx, request.getNodeId());
-        Promotion.checkRelease(tx, stored, request.getSpec());
+        Promotion.checkRelease(stored, request.getSpec());
         Node changed = stored.toBuilder().setSpec(request.getSpec())
             .setMeta(Meta.newBuilder(stored.getMeta()).setVersion(request.getNodeVersion())).build();
         boolean drains = NodeFitness.drained(changed) && !NodeFitness.drained(stored);
@@ -114,9 +114,9 @@ public final class Nodes {
     };
   }
 
-  /** Lets tasks that can move keep running until they have. An older leader would stop them in the middle of that. */
+  /** Lets tasks that can move keep running until they have. */
   public static Node withEvacuation(Node drained, StoreView view, Instant now) {
-    boolean hasMoves = !NodeFitness.down(drained) && UpgradeGate.isOpen(view, Release.SIXTH)
+    boolean hasMoves = !NodeFitness.down(drained)
         && view.find(Index.TASK_BY_NODE, drained.getId()).stream().anyMatch(task -> TaskMoves.isMovable(task, drained, view));
     return hasMoves ? Evacuations.start(drained, Evacuation.Cause.DRAIN, Evacuations.DEFAULT_TIMEOUT, now) : drained;
   }
@@ -173,12 +173,12 @@ public final class Nodes {
               + "once it is READY");
     }
 
-    /** Throws if the spec promotes a node whose release is too old for what the swarm has used. */
-    static void checkRelease(StoreView view, Node node, NodeSpec wanted) {
-      Release.of(node.getDescription()).filter(_ -> is(node, wanted))
-          .flatMap(release -> UpgradeGate.rejectionAsManager(view, release)).ifPresent(why -> {
-            throw Refusal.failedPrecondition("node " + ObjectNames.of(node) + " cannot be a manager: " + why);
-          });
+    /** Throws if the spec promotes a node with an earlier release. */
+    static void checkRelease(Node node, NodeSpec wanted) {
+      if (is(node, wanted) && Release.isOutdated(node)) {
+        throw Refusal.failedPrecondition("node " + ObjectNames.of(node) + " cannot be a manager: "
+            + UnfinishedUpgrade.ofNewManager(Release.of(node.getDescription()).orElseThrow()));
+      }
     }
 
     private static boolean is(Node node, NodeSpec wanted) {

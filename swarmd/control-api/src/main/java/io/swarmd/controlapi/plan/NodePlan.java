@@ -15,7 +15,6 @@ import io.swarmd.controlapi.home.HomeMoves;
 import io.swarmd.model.log.PastTasks;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.scaling.ScalingText;
 import io.swarmd.model.storage.DrainPlan;
@@ -28,7 +27,6 @@ import io.swarmd.store.home.Homes;
 import io.swarmd.store.home.MountedVolumes;
 import io.swarmd.store.image.SoleImages;
 import io.swarmd.store.move.TaskMoves;
-import io.swarmd.store.release.UpgradeGate;
 import io.swarmd.store.route.LastProxy;
 import io.swarmd.store.rules.ServiceTraits;
 import io.swarmd.store.rules.TaskVerdict;
@@ -177,7 +175,7 @@ public final class NodePlan {
   }
 
   private boolean isMovable(Task task, Node source) {
-    return !NodeFitness.down(source) && UpgradeGate.isOpen(view, Release.SIXTH) && TaskMoves.isMovable(task, source, view);
+    return !NodeFitness.down(source) && TaskMoves.isMovable(task, source, view);
   }
 
   private Service serviceOf(Task task) {

@@ -11,7 +11,6 @@ import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.identity.IdentityException;
 import io.swarmd.identity.certificate.PrivateKeys;
-import io.swarmd.model.feature.Need;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.rollout.ServingVersion;
@@ -24,7 +23,6 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
-import io.swarmd.store.release.UpgradeGate;
 import io.swarmd.store.route.RouteTable;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -88,7 +86,7 @@ public final class RouteUse {
       Route route = entry.route();
       if (entry.service().getId().equals(service.getId()) && (!sameNetworks || !old.contains(route))) {
         Optional.of(entry.problem()).filter(problem -> !problem.isEmpty())
-            .or(() -> route.secrets().stream().flatMap(name -> unusable(route, table.secret(name).orElseThrow(), all).stream())
+            .or(() -> route.secrets().stream().flatMap(name -> unusable(route, table.secret(name).orElseThrow()).stream())
                 .findFirst())
             .ifPresent(problem -> {
               throw Refusal.invalidArgument("route " + route.name() + ": " + problem);
@@ -133,7 +131,7 @@ public final class RouteUse {
   /** For new data of a secret. */
   public static void checkSecret(Transaction tx, Secret next) {
     users(Calls.unfiltered(tx), next).flatMap(service -> Route.of(service.getSpec().getAnnotations()).stream())
-        .flatMap(route -> unusable(route, next, Calls.unfiltered(tx)).stream()).findFirst().ifPresent(problem -> {
+        .flatMap(route -> unusable(route, next).stream()).findFirst().ifPresent(problem -> {
           throw Refusal.invalidArgument("a route uses this secret, and the new " + problem);
         });
   }
@@ -151,17 +149,12 @@ public final class RouteUse {
         .anyMatch(secret.getSpec().getAnnotations().getName()::equalsIgnoreCase));
   }
 
-  private static Optional<String> unusable(Route route, Secret secret, StoreView all) {
+  private static Optional<String> unusable(Route route, Secret secret) {
     String name = secret.getSpec().getAnnotations().getName();
     byte[] data = secret.getSpec().getData().toByteArray();
     try {
       if (name.equalsIgnoreCase(route.users())) {
         Passwords.check(data);
-      }
-      if (name.equalsIgnoreCase(route.users()) && !Passwords.read(data).hashedUsers().isEmpty()) {
-        UpgradeGate.rejection(all, Need.HASHED_PASSWORDS).ifPresent(why -> {
-          throw Refusal.failedPrecondition(why);
-        });
       }
       if (name.equalsIgnoreCase(route.cert())) {
         checkCertificate(route.host(), data);

@@ -11,14 +11,12 @@ import io.swarmd.controlapi.home.VolumeNodes;
 import io.swarmd.model.access.MemberRules;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.Rights;
-import io.swarmd.model.feature.Need;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.mount.DeclaredVolumes;
 import io.swarmd.model.mount.MountPlan;
 import io.swarmd.model.mount.ServiceMounts;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.placement.NodeRules;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.sticky.Sticky;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -26,7 +24,6 @@ import io.swarmd.store.access.StoredObjects;
 import io.swarmd.store.access.Teams;
 import io.swarmd.store.access.VisibleObjects;
 import io.swarmd.store.image.ImageLookup;
-import io.swarmd.store.release.UpgradeGate;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -72,8 +69,7 @@ public final class MountPlanner {
     plans.stream().flatMap(plan -> plan.rejection().stream()).findFirst().ifPresent(reason -> {
       throw Refusal.failedPrecondition(reason);
     });
-    PlanMountsResponse.Builder response = MountPlan.response(plans,
-        UpgradeGate.rejection(view, Need.VOLUME_HOMES).isEmpty(), plan -> puller(plan).isPresent()).toBuilder();
+    PlanMountsResponse.Builder response = MountPlan.response(plans, true, plan -> puller(plan).isPresent()).toBuilder();
     Map<Integer, CompletableFuture<PullProgress>> pulls = new HashMap<>();
     IntStream.range(0, request.getPull() ? plans.size() : 0).forEach(at -> puller(plans.get(at))
         .ifPresent(nodeId -> pulls.put(at, images.pull(plans.get(at).requested(), nodeId))));
@@ -90,7 +86,7 @@ public final class MountPlanner {
     }
     Service service = Service.newBuilder().setSpec(plan.requested()).build();
     return VolumeNodes.withEngines(view).stream().filter(NodeRules.canRun(service, Teams.of(service, view)))
-        .filter(node -> NodeFitness.takesTasks(node) && Sticky.copies(node) && Release.SIXTH.isKnownTo(node.getDescription()))
+        .filter(node -> NodeFitness.takesTasks(node) && Sticky.copies(node))
         .map(Node::getId).min(Comparator.comparing((String id) -> !id.equals(managerId)));
   }
 

@@ -14,7 +14,6 @@ import io.swarmd.loop.Environment;
 import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.id.ObjectId;
 import io.swarmd.model.image.ResolvedImages;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.scaling.RequestedReplicas;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
@@ -25,7 +24,6 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.image.ImageLookup;
-import io.swarmd.store.release.UpgradeGate;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -58,8 +56,7 @@ public final class ServiceCreation {
       }
     }
     return snapshot -> {
-      RequestedReplicas count = UpgradeGate.isOpen(snapshot, Release.THIRD) ? RequestedReplicas.first(spec, request.getCountSource())
-          : RequestedReplicas.unscaled(spec);
+      RequestedReplicas count = RequestedReplicas.first(spec, request.getCountSource());
       Service service = PreservedMounts.in(count.applyTo(EffectiveService.withRuns(asked)).build(), snapshot);
       SpecRules.checkNewNameservers(spec, Services.parentOfOneOff(spec, snapshot).orElse(ServiceSpec.getDefaultInstance()));
       NetworkUse.checkNotIngress(snapshot, spec);

@@ -21,7 +21,6 @@ import io.swarmd.model.image.RegistryLogin;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.reason.UpdateReason;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.scaling.RequestedReplicas;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.startorder.StartOrder;
@@ -32,7 +31,6 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.image.ImageLookup;
-import io.swarmd.store.release.UpgradeGate;
 import io.swarmd.store.route.RouteHandover;
 import java.util.List;
 import java.util.Optional;
@@ -138,9 +136,8 @@ public final class ServiceUpdate {
     Service origin = withTarget(stored);
     boolean back = goesBack(origin, request);
     ServiceSpec asked = image.applyTo(asked(tx, origin, request), stored.getSpec());
-    RequestedReplicas count = stored.hasScaling() || UpgradeGate.isOpen(tx, Release.THIRD)
-        ? RequestedReplicas.of(stored, asked, back ? CountSource.COUNT_BY_HAND : request.getCountSource(), environment.now())
-        : RequestedReplicas.unscaled(asked);
+    RequestedReplicas count =
+        RequestedReplicas.of(stored, asked, back ? CountSource.COUNT_BY_HAND : request.getCountSource(), environment.now());
     UpdateServiceRequest counted = request.toBuilder().setSpec(back ? request.getSpec() : count.spec())
         .setServiceVersion(seenVersion(stored, request.getServiceVersion())).build();
     Service changed = DataRules.heldForHandover(tx, count.applyTo(changed(tx, origin, counted).toBuilder()).build());
@@ -200,9 +197,7 @@ public final class ServiceUpdate {
       // A retried deploy must not make the failed version its own rollback target.
       changed.setPreviousSpec(stored.getPreviousSpec()).setPreviousSpecVersion(stored.getPreviousSpecVersion());
     }
-    if (UpgradeGate.isOpen(tx, Release.THIRD)) {
-      EffectiveService.withRuns(changed);
-    }
+    EffectiveService.withRuns(changed);
     if (ServiceMode.of(stored).job() && !EffectiveService.isScheduled(changed.build())) {
       // A job starts a new iteration. It has no update status, as nothing would ever complete it.
       changed.clearUpdateStatus().setJobStatus(JobIterations.next(stored.getJobStatus(), environment.now()))

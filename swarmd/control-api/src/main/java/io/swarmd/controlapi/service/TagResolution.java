@@ -9,7 +9,6 @@ import io.swarmd.api.v1.ResolvedImage;
 import io.swarmd.identity.Caller;
 import io.swarmd.model.image.ImageName;
 import io.swarmd.model.image.ResolvedImages;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.TaskStates;
@@ -18,7 +17,6 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.image.ImageLookup.Resolution;
-import io.swarmd.store.release.UpgradeGate;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -66,7 +64,7 @@ public final class TagResolution {
 
   CompletableFuture<Resolution> ofNew(ServiceSpec spec, StoreView view) {
     Optional<ResolvedImage> inherited = ofOneOff(spec, view);
-    return inherited.isEmpty() && isResolvable(spec, view) ? lookup.resolve(ResolvedImages.without(spec), managerId, true)
+    return inherited.isEmpty() && isResolvable(spec) ? lookup.resolve(ResolvedImages.without(spec), managerId, true)
         : CompletableFuture.completedFuture(Resolution.of(inherited));
   }
 
@@ -81,7 +79,7 @@ public final class TagResolution {
       return checked(stored, requested, view);
     }
     ServiceSpec kept = ResolvedImages.with(requested, ResolvedImages.of(stored.getSpec()));
-    if (!isResolvable(kept, view)) {
+    if (!isResolvable(kept)) {
       return checked(stored, kept, view);
     }
     boolean replacesTasks = replacesAllTasks(stored, kept);
@@ -138,11 +136,9 @@ public final class TagResolution {
     return !image.isEmpty() && !ImageName.of(image).isOfRepository(HOST);
   }
 
-  /** An older leader would drop the resolved image at some later update, and replace the tasks for that. */
-  private static boolean isResolvable(ServiceSpec spec, StoreView view) {
+  private static boolean isResolvable(ServiceSpec spec) {
     String image = spec.getTask().getContainer().getImage();
-    return hasImage(spec) && !image.startsWith("sha256:") && !ImageName.of(image).hasDigest()
-        && UpgradeGate.isOpen(view, Release.FIFTH);
+    return hasImage(spec) && !image.startsWith("sha256:") && !ImageName.of(image).hasDigest();
   }
 
   /** A new placement keeps the tasks that still fit. */

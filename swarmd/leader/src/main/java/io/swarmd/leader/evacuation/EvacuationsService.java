@@ -15,26 +15,21 @@ import io.swarmd.controlapi.node.Nodes;
 import io.swarmd.controlapi.plan.ManagerAbsence;
 import io.swarmd.controlapi.plan.NodePlan;
 import io.swarmd.identity.Caller;
-import io.swarmd.model.feature.Need;
 import io.swarmd.model.node.Evacuations;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.scheduler.waiting.DrainPreview;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.image.SoleImages;
-import io.swarmd.store.release.UpgradeGate;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
 /** The calls for evacuations. Only the leader responds. */
 final class EvacuationsService extends EvacuationsGrpc.EvacuationsImplBase {
-
-  private static final Need NEED = new Need(Release.SIXTH, "an evacuation");
 
   private final ManagerContext manager;
   private final SoleImages images;
@@ -78,9 +73,6 @@ final class EvacuationsService extends EvacuationsGrpc.EvacuationsImplBase {
   }
 
   private EvacuationProgress start(EvacuationRequest request, Transaction tx) {
-    UpgradeGate.rejection(tx, NEED).ifPresent(why -> {
-      throw Refusal.of(Status.UNIMPLEMENTED, why);
-    });
     Node node = Nodes.find(tx, request.getNodeId());
     if (request.getCause() == Cause.DRAIN && !NodeFitness.drained(node)) {
       throw Refusal.failedPrecondition("node " + NodeName.of(node) + " is not drained");

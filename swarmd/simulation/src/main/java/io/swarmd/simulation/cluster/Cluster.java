@@ -151,7 +151,7 @@ public class Cluster implements Managers {
   public void start() {
     managers.forEach(SimulatedManager::start);
     group.elect(0);
-    while (leader().flatMap(SimulatedManager::store).filter(store -> store.view().version() > 0).isEmpty()) {
+    while (leader().flatMap(SimulatedManager::store).filter(store -> !store.view().all(Table.CLUSTER).isEmpty()).isEmpty()) {
       leader().flatMap(SimulatedManager::store).ifPresent(this::writeFirstObjects);
       environment.runFor(Duration.ofSeconds(1));
     }

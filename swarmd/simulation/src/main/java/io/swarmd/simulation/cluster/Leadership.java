@@ -62,7 +62,7 @@ final class Leadership {
     this.observer = observer;
     Secrets secrets = new Secrets(environment.random());
     RoutesFeature routes = new RoutesFeature(hosts, usage.proxies());
-    BackupsFeature backups = BackupsFeature.withoutRestic(volumes, keepers, secrets);
+    BackupsFeature backups = BackupsFeature.inability(volumes, keepers, secrets);
     HomesFeature homes = new HomesFeature(volumeNodes);
     StatusBoard board = new StatusBoard(List.of(routes, backups, homes, stacks), imageCopies);
     this.statuses = board.source(environment, store, group);

@@ -47,7 +47,7 @@ class NodeAdviceTest extends AdvisedSwarm {
   @Test
   void olderNode() {
     Node.Builder older = store().view().get(Table.NODE, "w1").orElseThrow().toBuilder();
-    older.getDescriptionBuilder().setRelease(Release.FIFTH.number()).clearVersion();
+    older.getDescriptionBuilder().setRelease(Release.PREVIOUS.number()).clearVersion();
     var _ = store().update(tx -> tx.update(Table.NODE, older.build()));
     awaitAdvice(NextStep.UPGRADE_NODES);
     cluster.crash(node("w1"), false);

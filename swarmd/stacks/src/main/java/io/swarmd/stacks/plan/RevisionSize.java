@@ -4,12 +4,10 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.v1.RevisionContent;
 import io.swarmd.controlapi.call.Refusal;
-import io.swarmd.model.feature.Need;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.stack.RevisionContents;
 import io.swarmd.stacks.revision.StackView;
-import io.swarmd.store.release.UpgradeGate;
 
 /** Rejects a stack whose services do not fit into a revision. */
 final class RevisionSize {
@@ -24,9 +22,6 @@ final class RevisionSize {
     });
     RevisionContent stored = RevisionContents.toStored(content.build());
     if (!stored.getCompressedServices().isEmpty()) {
-      UpgradeGate.rejection(stack.store(), Need.LARGE_REVISIONS).ifPresent(why -> {
-        throw tooLarge(why);
-      });
       requireAtMostLimit(RevisionContents.size(stored), "even compressed, the specs of stack " + stack.name() + " have");
     }
   }

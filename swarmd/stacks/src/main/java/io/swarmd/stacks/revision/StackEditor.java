@@ -13,7 +13,6 @@ import io.swarmd.api.v1.StackRevision;
 import io.swarmd.api.v1.StackRevision.State;
 import io.swarmd.controlapi.service.Versions;
 import io.swarmd.model.drift.SlotVersions;
-import io.swarmd.model.feature.Need;
 import io.swarmd.model.reason.UpdateReason;
 import io.swarmd.model.record.InternalResources;
 import io.swarmd.model.secret.InternalSecrets;
@@ -26,7 +25,6 @@ import io.swarmd.store.Records;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.image.UnneededImages;
-import io.swarmd.store.release.UpgradeGate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -88,9 +86,6 @@ public final class StackEditor {
     String id = StackRecord.contentId(view.name(), number);
     if (!content.equals(view.content(number))) {
       RevisionContent stored = RevisionContents.toStored(content);
-      if (!stored.getCompressedServices().isEmpty()) {
-        UpgradeGate.use(tx, Need.LARGE_REVISIONS);
-      }
       Records.put(tx, Table.SECRET, InternalSecrets.with(id, stored, tx.get(Table.SECRET, id)));
     }
     Set<String> files = new TreeSet<>();

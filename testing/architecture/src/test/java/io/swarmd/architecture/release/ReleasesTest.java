@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,13 +18,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleasesTest {
 
   private static final Path ROOT = Checkout.ROOT;
-
-  @ParameterizedTest
-  @MethodSource(Released.EACH)
-  void everyCallAndFieldHasItsNameNumberAndType(Release release) throws IOException, ReflectiveOperationException {
-    Set<String> today = Set.copyOf(WireLines.of(ROOT, getClass().getClassLoader()));
-    assertThat(Released.lines(release, "wire").stream().filter(line -> !today.contains(line))).isEmpty();
-  }
 
   @ParameterizedTest
   @MethodSource(Released.EACH)

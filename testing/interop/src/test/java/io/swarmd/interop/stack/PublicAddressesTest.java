@@ -61,7 +61,7 @@ class PublicAddressesTest {
   @Tag("soak")
   @Tag("encrypted-networks-32")
   void upgradeEncryptsOnceThePortIsOpen() throws Exception {
-    try (MachineSwarm machines = start(ReleasedBuild.program(Release.SEVENTH.commit(), "swarmd"))) {
+    try (MachineSwarm machines = start(ReleasedBuild.program(Release.PREVIOUS.commit(), "swarmd"))) {
       machines.heartbeat("60s");
       SteadyCalls calls = new SteadyCalls(machines);
       // Two nodes switch during the upgrade, and the third one later.

@@ -7,7 +7,6 @@ import io.swarmd.api.Task;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.model.release.Release;
-import io.swarmd.testtools.UpgradeSources;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.EngineImage;
 import io.swarmd.testtools.engine.Folder;
@@ -27,12 +26,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Upgrades a swarm from a release to the current version node by node, as described in docs/operate/upgrade.md. A Docker
+ * Upgrades a swarm from the previous release node by node, as described in docs/operate/upgrade.md. A Docker
  * Engine is among its workers. No task ends because of that, and meanwhile nodes of both versions join and work together.
  */
 @Tag("soak")
@@ -112,14 +110,9 @@ class UpgradeSoakTest {
     return name.equals(leader) ? 1 : name.startsWith("m") ? 0 : 2;
   }
 
-  static List<Release> releases() {
-    return UpgradeSources.among(Release.released());
-  }
-
-  @ParameterizedTest
-  @MethodSource("releases")
-  void tasksKeepRunningDuringTheUpgrade(Release release) throws IOException, InterruptedException {
-    BuiltProgram released = ReleasedBuild.program(release.commit(), "swarmd");
+  @Test
+  void tasksKeepRunningDuringTheUpgrade() throws IOException, InterruptedException {
+    BuiltProgram released = ReleasedBuild.program(Release.PREVIOUS.commit(), "swarmd");
     Swarmd first = node(released, "m1", "--autolock");
     swarm().awaitReady("m1");
     // As the manual says for slow machines.
@@ -176,7 +169,7 @@ class UpgradeSoakTest {
     }
   }
 
-  /** The first release keeps its tasks running only when it is killed. */
+  /** Without --live-restore, a daemon keeps its tasks running only when it is killed. */
   private void upgrade(Swarmd node, String key) {
     node.kill();
     node.upgrade("--live-restore", "--unlock-key", key);

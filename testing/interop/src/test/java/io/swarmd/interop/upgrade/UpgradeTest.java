@@ -2,19 +2,24 @@ package io.swarmd.interop.upgrade;
 
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.CreateConfigRequest;
 import io.swarmd.api.ListConfigsRequest;
+import io.swarmd.api.NodeStatus;
+import io.swarmd.api.RaftMemberStatus;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.ApplyStackRequest;
+import io.swarmd.api.v1.StacksGrpc;
 import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmd;
 import io.swarmd.interop.stack.Load;
 import io.swarmd.interop.stack.Restarts;
 import io.swarmd.model.release.Release;
+import io.swarmd.model.release.UnfinishedUpgrade;
 import io.swarmd.testtools.Tools;
-import io.swarmd.testtools.UpgradeSources;
 import io.swarmd.testtools.engine.Folder;
 import io.swarmd.testtools.engine.Lan;
 import io.swarmd.testtools.engine.Machine;
@@ -39,15 +44,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Upgrades three managers and two workers from a release to this version, following docs/operate/upgrade.md. Each version leads
- * in turn while every feature is requested, one client calls a service, and another writes to the managers.
+ * Upgrades three managers and two workers from the previous release, following docs/operate/upgrade.md. Each release leads in
+ * turn while every feature is requested, one client calls a service, and another writes to the managers.
  */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class UpgradeTest {
@@ -72,7 +74,6 @@ class UpgradeTest {
   private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
   private final AtomicInteger writes = new AtomicInteger();
   private final ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
-  private Release release;
   private BuiltProgram released;
   private Folder directory;
   private Lan lan;
@@ -96,52 +97,31 @@ class UpgradeTest {
   }
 
   @Test
-  void fromTheNewestRelease() throws IOException, InterruptedException {
-    upgradeFrom(Release.released().getLast());
-  }
-
-  static List<Release> olderReleases() {
-    return UpgradeSources.among(Release.released()).stream().filter(from -> from.isBefore(Release.released().getLast())).toList();
-  }
-
-  @Tag("soak")
-  @ParameterizedTest
-  @MethodSource("olderReleases")
-  void fromAnOlderRelease(Release older) throws IOException, InterruptedException {
-    upgradeFrom(older);
-  }
-
-  private void upgradeFrom(Release from) throws IOException, InterruptedException {
-    release = from;
-    released = ReleasedBuild.program(release.commit(), "swarmd");
+  void fromThePreviousRelease() throws IOException, InterruptedException {
+    released = ReleasedBuild.program(Release.PREVIOUS.commit(), "swarmd");
     begin();
-    NewFeatures features = new NewFeatures(directory.path(), true);
+    Features features = new Features(directory.path());
     Machine client = lan.machine("client");
     List<Swarmd> managers = MANAGERS.stream().map(nodes::get).toList();
     writer.scheduleWithFixedDelay(() -> write(managers.get(writes.get() % managers.size())), 0, 200, TimeUnit.MILLISECONDS);
     try (Load load = new Load(client, directory.path(), 10, nodes.values().stream().map(this::address).toList())) {
       upgrade("m3");
-      features.requestAll(swarm("m3"), release);
-      if (release.isBefore(Release.THIRD)) {
-        assertThat(swarm("m3").swarmctl().run("service", "rollback", features.last("used"), "--to", "1").text())
-            .contains("upgrade m1 (" + release + ")");
-      }
+      requestWhileUpgrading(features, "m3");
       forceLeader("m3");
-      features.requestAll(swarm("m3"), release);
-      swarm("m3").swarmctl().shows("service", "rollback", features.last("used"), "--to", "1");
-      assertThat(swarm("m3").swarmctl().shows("node", "ls")).containsPattern("m1 .* " + Pattern.quote(release.toString()))
+      requestWhileUpgrading(features, "m3");
+      assertThat(swarm("m3").swarmctl().shows("node", "ls")).containsPattern("m1 .* " + Pattern.quote(Release.PREVIOUS + "."))
           .containsPattern("m3 .* " + Pattern.quote(Release.CURRENT + "."));
-
       upgrade("m2");
       forceLeader("m1");
-      features.requestAll(swarm("m2"), release);
+      requestWhileUpgrading(features, "m2");
       forceLeader("m2");
+      nodes.get("w2").stop();
       upgrade("m1");
-      features.requestAll(swarm("m1"), Release.CURRENT);
-      if (release.isBefore(Release.THIRD)) {
-        olderNodesAreKeptOut(features, client);
-      }
-
+      features.deployStack(swarm("m1")).orFail();
+      Restarts.start(List.of(nodes.get("w2")));
+      swarm("m1").awaitReady("w2");
+      features.requestAll(swarm("m1"));
+      outdatedNodesAreNamedAndStayWorkers();
       WORKERS.forEach(this::upgrade);
       assertThat(swarm("m1").swarmctl().shows("node", "ls")).doesNotContain("Version");
       swarm("m1").awaitRunning(features.last("green"), 2);
@@ -166,10 +146,8 @@ class UpgradeTest {
     }
     WORKERS.forEach(name -> join(name, swarm("m1").tokens().getWorker()));
     WORKERS.forEach(name -> swarm("m1").awaitReady(name));
-    // The first release has no routing mesh.
-    swarm("m1").swarmctl().shows(("service create --name page --image host --args python3,-m,http.server,8080 "
-        + (release.equals(Release.FIRST) ? "--mode global --ports http:8080:8080" : "--replicas 5 --publish 8080:8080"))
-        .split(" ", -1));
+    swarm("m1").swarmctl().shows("service", "create", "--name", "page", "--image", "host", "--args",
+        "python3,-m,http.server,8080", "--replicas", "5", "--publish", "8080:8080");
     tasks = swarm("m1").awaitRunning("page", nodes.size());
     nodes.values().forEach(node -> await(address(node) + " answers").atMost(Swarm.PATIENCE).until(() -> Stream.generate(() ->
         node.machine().run("curl", "-sf", "-m", "5", address(node) + ":8080")).limit(5).allMatch(Output::succeeded)));
@@ -185,20 +163,11 @@ class UpgradeTest {
 
   private void start(String name, String... flags) {
     Machine machine = lan.machine(name);
-    List<String> all = new ArrayList<>(List.of("--hostname", name, "--executor", "process", "--election-tick", "40"));
+    List<String> all = new ArrayList<>(List.of("--hostname", name, "--executor", "process", "--election-tick", "40",
+        "--live-restore", "--secret-driver-dir", directory.path().toString()));
     all.addAll(List.of(flags));
-    if (!release.equals(Release.FIRST)) {
-      all.add("--live-restore");
-    }
-    if (!release.isBefore(Release.FOURTH)) {
-      all.addAll(List.of(secretDrivers()));
-    }
     nodes.put(name, new Swarmd(released, machine, lan.address(machine), directory.path().resolve(name),
         all.toArray(String[]::new)));
-  }
-
-  private String[] secretDrivers() {
-    return new String[] {"--secret-driver-dir", directory.path().toString()};
   }
 
   private void join(String name, String token) {
@@ -214,15 +183,10 @@ class UpgradeTest {
   }
 
   private void upgrade(String name) {
-    assertThat(nodes).allSatisfy((each, node) -> assertThat(node.isAlive()).as("%s runs", each).isTrue());
+    assertThat(MANAGERS).allMatch(this::isRunning);
     Swarmd node = nodes.get(name);
-    if (release.equals(Release.FIRST)) {
-      node.kill();
-      node.upgrade("--live-restore");
-    } else {
-      node.stop();
-    }
-    node.upgrade(release.isBefore(Release.FOURTH) ? secretDrivers() : new String[0]);
+    node.stop();
+    node.upgrade();
     Restarts.start(List.of(node));
     awaitAllFollow();
   }
@@ -232,8 +196,14 @@ class UpgradeTest {
     MANAGERS.forEach(name -> await(name + " follows").atMost(Swarm.PATIENCE).ignoreException(StatusRuntimeException.class)
         .untilAsserted(() -> {
           assertThat(write(nodes.get(name))).as(this::logTails).withFailMessage("a write has failed").isTrue();
-          assertThat(swarm(name).swarmctl().shows("node", "ls")).as(this::logTails).doesNotContain("UNREACHABLE", "UNKNOWN");
+          assertThat(swarm(name).nodes()).as(this::logTails).filteredOn(node -> isRunning(node.getDescription().getHostname()))
+              .allMatch(node -> node.getStatus().getState() == NodeStatus.State.READY)
+              .noneMatch(node -> node.getManagerStatus().getReachability() == RaftMemberStatus.Reachability.UNREACHABLE);
         }));
+  }
+
+  private boolean isRunning(String name) {
+    return nodes.get(name).isAlive();
   }
 
   /** The logs are deleted after the test, so a failure quotes their last lines. */
@@ -286,27 +256,27 @@ class UpgradeTest {
     }
   }
 
-  /** All managers are upgraded and have used the new features. The workers still run a release without them. */
-  private void olderNodesAreKeptOut(NewFeatures features, Machine client) throws IOException {
-    Swarm swarm = swarm("m1");
-    swarm.swarmctl().shows("service", "create", "--name", "waits", "--image", "host", "--args", "sleep,10000", "--blue-green",
-        "--constraint", "node.role==worker");
-    await().atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(swarm.tasks("waits")).singleElement()
-        .extracting(task -> task.getStatus().getErr()).asString().contains("swarmd too old on 2 nodes"));
-    swarm.awaitRunning(features.last("admin"), 1);
-    for (Swarmd node : nodes.values()) {
-      assertThat(node.machine().run("nft", "list", "ruleset").text().contains("" + features.localPort()))
-          .as("whether %s has the port of one address", node.machine().name())
-          .isEqualTo(MANAGERS.contains(node.machine().name()));
-      assertThat(client.run("curl", "-s", "-m", "5", address(node) + ":" + features.localPort()).succeeded()).isFalse();
-    }
+  /** m1 is upgraded last. */
+  private void requestWhileUpgrading(Features features, String manager) {
+    features.requestAll(swarm(manager));
+    assertThat(features.deployStack(swarm(manager)).text()).contains("finish the upgrade of m1 (" + Release.PREVIOUS);
+    // The manager refuses, whatever the client checks.
+    assertThatThrownBy(() -> StacksGrpc.newBlockingStub(swarm(manager).channel())
+        .applyStack(ApplyStackRequest.newBuilder().setStack("shop").build()))
+        .hasMessageStartingWith("FAILED_PRECONDITION: a stack deploy needs swarmd " + Release.CURRENT);
+  }
 
+  /** All managers are upgraded, and the workers are not. */
+  private void outdatedNodesAreNamedAndStayWorkers() throws IOException {
+    Swarm swarm = swarm("m1");
+    await().atMost(Swarm.PATIENCE).untilAsserted(() ->
+        assertThat(swarm.swarmctl().run("status").text()).contains("w1, w2", "still run " + Release.PREVIOUS));
     assertThat(swarm.swarmctl().run("node", "promote", "w1").text())
-        .contains("w1 cannot be a manager: its swarmd is of an older");
+        .contains("w1 cannot be a manager: " + UnfinishedUpgrade.ofNewManager(Release.PREVIOUS));
     join("late", swarm.tokens().getManager());
     try (Swarmd late = nodes.remove("late")) {
       await("the refused manager ends").atMost(Swarm.PATIENCE).until(() -> !late.isAlive());
-      assertThat(Files.readString(late.log())).contains("this node cannot be a manager: its swarmd is of an older release");
+      assertThat(Files.readString(late.log())).contains(UnfinishedUpgrade.ofNewManager(Release.PREVIOUS));
     }
     swarm.nodes("late").forEach(node -> swarm.swarmctl().shows("node", "rm", "--force", node.getId()));
   }
@@ -323,7 +293,7 @@ class UpgradeTest {
     assertThat(requests).isNotEmpty().filteredOn(Load.Request::failed).isEmpty();
     assertThat(swarm("m1").api().listConfigs(ListConfigsRequest.getDefaultInstance()).getConfigsList())
         .extracting(config -> config.getId()).containsAll(acknowledged);
-    System.out.printf("From %s: %d requests, none failed; %d of %d writes acknowledged, none lost%n", release, requests.size(),
-        acknowledged.size(), writes.get());
+    System.out.printf("From %s: %d requests, none failed; %d of %d writes acknowledged, none lost%n", Release.PREVIOUS,
+        requests.size(), acknowledged.size(), writes.get());
   }
 }

@@ -3,29 +3,22 @@ package io.swarmd.interop.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.interop.Swarm;
-import io.swarmd.model.release.Release;
 import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
-/** Requests every feature that the first release lacks. A release that adds a feature adds it here. */
-final class NewFeatures {
+/** Requests every feature of the previous release, so that each release writes what the other one has to apply. */
+final class Features {
 
   private static final String TASK = " --image host --args sleep,10000 --stop-grace-period 1s";
 
-  /** @param command of swarmctl, in which ROUND stands for a number, and WORKDIR for a directory */
-  private record Feature(Release since, String command) {}
-
-  /** Managers of every release accept these. Some make a current leader write fields that older ones lack. */
-  private static final List<String> ALWAYS = List.of(
+  /** Commands of swarmctl, in which ROUND stands for a number, and WORKDIR for a directory. */
+  private static final List<String> COMMANDS = List.of(
       "network create --name plainROUND --driver overlay",
-      "stack deploy -d --resolve-image never -c WORKDIR/stack.yml shopROUND",
       "config create settingROUND --file WORKDIR/old",
       "secret create wordROUND --file WORKDIR/old",
       "service create --name usedROUND --config settingROUND --secret wordROUND --label swarmd.shared-volumes=true" + TASK,
@@ -37,9 +30,7 @@ final class NewFeatures {
       "service create --name helpedROUND --label swarm.autoscaler=true --label swarm.autoscaler.maximum=2"
           + " --label ofelia.enabled=true --label ofelia.job-exec.a.schedule=@daily --label ofelia.job-exec.a.command=true"
           + TASK,
-      "service update undoneROUND --args /no/such/program");
-
-  private static final List<Feature> NEW = Stream.of(Stream.of(
+      "service update undoneROUND --args /no/such/program",
       "service create --name nightlyROUND --mode replicated-job --schedule @daily --image host --args true",
       "service run nightlyROUND",
       "service create --name scaledROUND --scale-cpu 70 --scale-max 2" + TASK,
@@ -57,37 +48,30 @@ final class NewFeatures {
       "network create --name safeROUND --driver overlay --opts encrypted=true",
       "volume create dataROUND --driver folders",
       "access apply WORKDIR/access.yml",
-      "access off --force").map(command -> new Feature(Release.THIRD, command)),
-      Stream.of("volume home --force localROUND m1", "cluster backup-keys",
-          "cluster update default --acme-email rROUND@example.com",
-          "webhook set --url-file WORKDIR/url", "webhook rm",
-          "service create --name routedROUND --replicas 0 --network plainROUND --label swarmd.route=rROUND.test" + TASK,
-          "service create --name zonedROUND --replicas 0 --label swarm.cronjob.enable=true --label swarm.cronjob.schedule=@daily"
-              + " --label swarmd.schedule.zone=Asia/Tokyo" + TASK,
-          "service create --name limitedROUND --mode replicated-job --label swarmd.timeout=1s" + TASK,
-          "service create --name variableROUND --replicas 0 --label swarmd.secret-env=WORD=wordROUND" + TASK,
-          "service create --name onceROUND --mode replicated-job --label swarmd.one-off=usedROUND" + TASK,
-          "service run usedROUND -- true",
-          "secret create drivenROUND --driver vault",
-          "service create --name folderROUND --replicas 0 --label swarmd.unpack=/conf" + TASK)
-          .map(command -> new Feature(Release.FOURTH, command)),
-      Stream.of("service create --name singleROUND --replicas 0 --label swarmd.on-node-loss=at-most-one" + TASK,
-          "service create --name strictROUND --replicas 0 --label swarmd.route=sROUND.test\thsts\tredirect=a.test" + TASK,
-          "cluster update default --route-health-path /upROUND").map(command -> new Feature(Release.FIFTH, command)),
-      Stream.of("stack history shopROUND",
-          "service create --name sidecarROUND --replicas 0 --label swarmd.group=a --label swarmd.network-of=vpn" + TASK)
-          .map(command -> new Feature(Release.SIXTH, command)))
-      .flatMap(features -> features).toList();
+      "access off --force",
+      "volume home --force localROUND m1", "cluster backup-keys",
+      "cluster update default --acme-email rROUND@example.com",
+      "webhook set --url-file WORKDIR/url", "webhook rm",
+      "service create --name routedROUND --replicas 0 --network plainROUND --label swarmd.route=rROUND.test" + TASK,
+      "service create --name zonedROUND --replicas 0 --label swarm.cronjob.enable=true --label swarm.cronjob.schedule=@daily"
+          + " --label swarmd.schedule.zone=Asia/Tokyo" + TASK,
+      "service create --name limitedROUND --mode replicated-job --label swarmd.timeout=1s" + TASK,
+      "service create --name variableROUND --replicas 0 --label swarmd.secret-env=WORD=wordROUND" + TASK,
+      "service create --name onceROUND --mode replicated-job --label swarmd.one-off=usedROUND" + TASK,
+      "service run usedROUND -- true",
+      "secret create drivenROUND --driver vault",
+      "service create --name folderROUND --replicas 0 --label swarmd.unpack=/conf" + TASK,
+      "service create --name singleROUND --replicas 0 --label swarmd.on-node-loss=at-most-one" + TASK,
+      "service create --name strictROUND --replicas 0 --label swarmd.route=sROUND.test\thsts\tredirect=a.test" + TASK,
+      "cluster update default --route-health-path /upROUND",
+      "service create --name sidecarROUND --replicas 0 --label swarmd.group=a --label swarmd.network-of=vpn" + TASK);
 
   private final Path directory;
-  /** What "cluster backup-keys" printed, for each round that could use the features of 0.4. */
+  /** What "cluster backup-keys" printed in each round. */
   private final Map<Integer, String> backupKeys = new TreeMap<>();
-  private final boolean hasProcesses;
   private int round;
 
-  /** @param hasProcesses whether tasks really run, so that a client can attach to a one-off command */
-  NewFeatures(Path directory, boolean hasProcesses) throws IOException {
-    this.hasProcesses = hasProcesses;
+  Features(Path directory) throws IOException {
     this.directory = directory;
     Files.writeString(directory.resolve("url"), "http://127.0.0.1:1/");
     // No task uses the secret, so the driver is never called.
@@ -99,29 +83,16 @@ final class NewFeatures {
     Files.writeString(directory.resolve("access.yml"), "admins: [admin]\n");
   }
 
-  /**
-   * Requests all features, under new names.
-   *
-   * @param oldest the release of m1, which is upgraded last
-   */
-  void requestAll(Swarm swarm, Release oldest) {
+  /** Requests all features, under new names. */
+  void requestAll(Swarm swarm) {
     round++;
-    ALWAYS.forEach(command -> run(swarm, command).orFail());
-    for (Feature feature : NEW) {
-      if (!hasProcesses && feature.command().contains(" -- ")) {
-        continue;
-      }
-      if (!oldest.isBefore(feature.since())) {
-        run(swarm, feature.command()).orFail();
-      } else {
-        firstStep(feature.command()).ifPresent(command -> assertThat(run(swarm, command)).as(command)
-            .matches(output -> !output.succeeded(), "is refused").extracting(Output::text).asString()
-            .contains("m1").containsAnyOf("needs a newer swarmd", "earlier release", "older release"));
-      }
-    }
-    if (!oldest.isBefore(Release.FOURTH)) {
-      backupKeys.put(round, run(swarm, "cluster backup-keys").orFail());
-    }
+    COMMANDS.forEach(command -> run(swarm, command).orFail());
+    backupKeys.put(round, run(swarm, "cluster backup-keys").orFail());
+  }
+
+  /** This release has changed stack deploys. */
+  Output deployStack(Swarm swarm) {
+    return run(swarm, "stack deploy --resolve-image never -c WORKDIR/stack.yml shop");
   }
 
   /** The routes, volume homes and restore key still exist, whichever release stored them. */
@@ -136,11 +107,6 @@ final class NewFeatures {
     });
   }
 
-  /** Empty for a command that depends on the previous one's result. */
-  private static Optional<String> firstStep(String command) {
-    return Optional.of(command).filter(_ -> !command.matches("(service (run|update)|access off|webhook rm).*"));
-  }
-
   private Output run(Swarm swarm, String command) {
     return swarm.swarmctl().run(command.replace("ROUND", "" + round).replace("WORKDIR", directory.toString()).split(" ", -1));
   }
@@ -148,10 +114,5 @@ final class NewFeatures {
   /** The name that an object had in the last round. */
   String last(String name) {
     return name + round;
-  }
-
-  /** The port that the last round has opened on the loopback address alone. */
-  int localPort() {
-    return 9000 + round;
   }
 }

@@ -1,0 +1,83 @@
+package io.swarmd.swarmd.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarmd.alerts.AlertsFeature;
+import io.swarmd.allocator.AllocatorSettings;
+import io.swarmd.api.Extension;
+import io.swarmd.api.Node;
+import io.swarmd.api.NodeRole;
+import io.swarmd.backups.BackupsFeature;
+import io.swarmd.leader.LeaderLoop;
+import io.swarmd.loop.Metrics;
+import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.release.Release;
+import io.swarmd.routes.RoutesFeature;
+import io.swarmd.store.fixture.GivenGroup;
+import io.swarmd.store.release.SwarmRelease;
+import io.swarmd.store.simulated.StoreFixture;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class LeaderLoopsTest {
+
+  private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
+  private final StoreFixture store = StoreFixture.leading(environment);
+  private final GivenGroup managers = new GivenGroup(GivenGroup.member(1, "m1"), GivenGroup.member(2, "m2"));
+
+  private static Node manager(String id, Release release) {
+    Node.Builder node = Node.newBuilder().setId(id).setRole(NodeRole.MANAGER);
+    node.getDescriptionBuilder().setCanManage(true).setRelease(release.number());
+    return node.build();
+  }
+
+  private void lead() {
+    LeaderLoop.all(environment, environment, managers, null, List.of()).stream()
+        .filter(loop -> loop.name().equals("swarm-release")).forEach(loop -> loop.start(store.store(), store.term(), Metrics.NONE));
+    environment.runDue();
+  }
+
+  @Test
+  void theReleaseIsRaisedOnceTheLastManagerReportsIt() {
+    store.commit(manager("m1", Release.CURRENT), manager("m2", Release.PREVIOUS));
+    lead();
+    environment.runFor(Duration.ofHours(1));
+    assertThat(SwarmRelease.of(store.view())).isEqualTo(Release.PREVIOUS);
+
+    store.commit(manager("m2", Release.CURRENT));
+    environment.runDue();
+    assertThat(SwarmRelease.of(store.view())).isEqualTo(Release.CURRENT);
+  }
+
+  @Test
+  void aMemberThatHasNotRegisteredDelaysIt() {
+    lead();
+    environment.runFor(Duration.ofHours(1));
+
+    assertThat(SwarmRelease.of(store.view())).isEqualTo(Release.PREVIOUS);
+  }
+
+  @Test
+  void theDescriptionsInARestoredBackupDoNotDelayIt() {
+    Release old = new Release(5);
+    Extension.Builder record = SwarmRelease.current().toBuilder();
+    record.getAnnotationsBuilder().putLabels("release", "4");
+    store.commit(record.build(), manager("m1", old), manager("m2", Release.CURRENT), manager("lost", old));
+
+    lead();
+
+    assertThat(SwarmRelease.of(store.view())).isEqualTo(Release.CURRENT);
+    assertThat(SwarmRelease.isUpgrading(store.view())).isFalse();
+  }
+
+  @Test
+  void eachLoopHasOneName() {
+    LeaderLoop.Settings settings = new LeaderLoop.Settings(new SecureRandom(), Duration.ofHours(1), null, null,
+        AllocatorSettings.DEFAULTS, null, null, null, null, null, null);
+    assertThat(LeaderLoop.all(environment, environment, null, settings,
+        List.of(new RoutesFeature(null, null), BackupsFeature.withoutStorage(), new AlertsFeature(null, List.of()))))
+        .allSatisfy(loop -> assertThat(loop.control().get().name()).isEqualTo(loop.name()));
+  }
+}
