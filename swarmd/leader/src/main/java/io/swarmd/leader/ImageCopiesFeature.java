@@ -13,7 +13,6 @@ import java.util.random.RandomGenerator;
 /** Keeps a second copy of images that no registry has. */
 public record ImageCopiesFeature(ImageCalls nodes, RandomGenerator secrets, ImageCopies copies) implements ManagerFeature {
 
-  /** It runs beside older managers too, where it only finds the copies. */
   @Override
   public List<LeaderLoop> loops(Environment environment, ManagerGroup managers) {
     return List.of(new LeaderLoop(ImageReplication.NAME, environment, () -> new ImageReplication(nodes, secrets, copies)));

@@ -120,12 +120,6 @@ public final class BackupLabels {
     return VolumeNames.boundDirectory(mount.getVolumeOptions().getDriverConfig().getOptionsMap()).isPresent();
   }
 
-  /** Whether managers before 0.7 would skip one of the service's backups, or take its mode for a command. */
-  public static boolean needsSeventhRelease(ServiceSpec service) {
-    return service.getTask().getContainer().getMountsList().stream().filter(BackupLabels::isSet)
-        .anyMatch(mount -> pausesTasks(plan(mount)) || (bindsDirectory(mount) && !isDump(plan(mount))));
-  }
-
   /** @throws InvalidScheduleException unless the plan is from {@link #of} */
   public static Schedule schedule(VolumeBackupPlan plan) {
     return new Schedule(plan.getSchedule(), Cron.parse(plan.getSchedule(), ZoneOffset.UTC), false, MAX_START_DELAY,

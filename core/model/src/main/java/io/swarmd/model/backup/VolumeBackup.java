@@ -66,12 +66,6 @@ public final class VolumeBackup {
     return volume.substring(0, volume.indexOf(':')) + "_directory-" + SlotVolumes.hash(volume) + BEFORE + timestamp;
   }
 
-  /** Whether managers before 0.7 would fail to continue the run. */
-  public static boolean needsSeventhRelease(VolumeBackupState state) {
-    return VolumeNames.isDirectory(state.getVolume()) || BackupLabels.pausesTasks(state.getRun().getPlan())
-        || state.getRun().getIsTest() || state.getRun().getTogetherCount() > 0;
-  }
-
   /** The id of a snapshot, as restic lists it. */
   public static String shortId(String snapshot) {
     return snapshot.substring(0, Math.min(SHORT_ID, snapshot.length()));

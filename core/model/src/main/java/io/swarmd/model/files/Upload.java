@@ -4,7 +4,6 @@ import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.Mount;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.model.digest.Sha256;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.sticky.VolumeNames;
 import java.util.List;
 import java.util.Locale;
@@ -23,7 +22,6 @@ public record Upload(String stack, String pathHash, String version) {
 
   /** Marks the volume. */
   public static final String LABEL = "swarmd.upload";
-  public static final Release SINCE = Release.SEVENTH;
 
   private static final int PATH_HASH_LENGTH = 8;
   private static final Pattern VOLUME = Pattern.compile("(.+)_upload\\.([0-9a-f]{8})\\.([0-9a-f]{12})");

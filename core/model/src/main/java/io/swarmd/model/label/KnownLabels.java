@@ -2,12 +2,7 @@ package io.swarmd.model.label;
 
 import static io.swarmd.model.label.Label.MemberAccess.CHECKED;
 import static io.swarmd.model.label.Label.MemberAccess.FREE;
-import static io.swarmd.model.label.Label.NeededBy.MANAGERS;
-import static io.swarmd.model.label.Label.NeededBy.NOBODY;
-import static io.swarmd.model.label.Label.NeededBy.NODES;
 import static io.swarmd.model.label.Label.SWITCH;
-import static io.swarmd.model.release.Release.SIXTH;
-import static io.swarmd.model.release.Release.THIRD;
 
 import io.swarmd.api.Annotations;
 import io.swarmd.api.ServiceSpec;
@@ -37,7 +32,6 @@ import io.swarmd.model.node.WebLogin;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.ranking.NodeRanking;
-import io.swarmd.model.release.Release;
 import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.route.HaproxyInstallation;
@@ -57,7 +51,6 @@ import io.swarmd.model.sticky.Sticky;
 import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.task.DockerSocketMount;
 import io.swarmd.model.task.ShownTask;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,30 +72,30 @@ public final class KnownLabels {
   /** Of several problems, messages name the first in this order. Settings that a node may lack come before the others. */
   private static final List<Label> ALL = List.of(
       service(HostAddresses.LABEL, "`127.0.0.1`", "opens published [ports on one address](#ports-on-one-address) only")
-          .members(FREE).since(THIRD, NODES).validatedBy(HostAddresses::validate).replacesTasksUnless(HostAddresses::same),
+          .members(FREE).validatedBy(HostAddresses::validate).replacesTasksUnless(HostAddresses::same),
       service(StartOrder.LABEL, "`db:service_healthy,cache`",
           "starts the service [after others](../services/services.md#start-order)")
-          .members(CHECKED).since(THIRD, MANAGERS).validatedBy(spec -> StartOrder.validate(spec.getAnnotations())),
+          .members(CHECKED).validatedBy(spec -> StartOrder.validate(spec.getAnnotations())),
       service(PackedFiles.LABEL, "`/etc/nginx/conf.d`", "unpacks the configs and secrets with these targets; `swarmctl stack "
           + "deploy` sets it for [mounted directories](compose-files/deploys.md#10-files-beside-the-compose-file)")
-          .members(FREE).since(Release.FOURTH, NODES).replacesTasksUnless((_, _) -> false),
+          .members(FREE).replacesTasksUnless((_, _) -> false),
       service(SecretVariables.LABEL, "`DB_PASSWORD=db_password,KEY=api_key`",
           "gives it [secrets as environment variables](../services/secrets.md#as-environment-variables)")
-          .members(FREE).since(Release.FOURTH, NODES).validatedBy(SecretVariables::validate),
+          .members(FREE).validatedBy(SecretVariables::validate),
       service(Route.LABEL, "`shop.example.com`, `shop.example.com:3000/api`", "gives it [host names](../services/routes.md)")
-          .members(CHECKED).since(Release.FOURTH, MANAGERS).advised().validatedBy(Route::validate),
-      service(RouteProxy.LABEL, "", "marks the proxy service").since(Release.FOURTH, NODES),
+          .members(CHECKED).advised().validatedBy(Route::validate),
+      service(RouteProxy.LABEL, "", "marks the proxy service"),
 
       service(OneOff.LABEL, "", "marks the job of a [one-off command](../services/one-off.md)")
-          .members(FREE).since(Release.FOURTH, NODES).validatedBy(OneOff::validate),
+          .members(FREE).validatedBy(OneOff::validate),
       service(PlacementGroup.LABEL, "`media`", "runs it [on one node](../services/placement.md#groups) with its group")
-          .members(CHECKED).since(Release.SIXTH, MANAGERS).validatedBy(PlacementGroup::validate)
+          .members(CHECKED).validatedBy(PlacementGroup::validate)
           .replacesTasksUnless((_, _) -> false),
       namespace(SharedNamespace.NETWORK, "network").members(CHECKED),
       namespace(SharedNamespace.IPC, "IPC"),
       namespace(SharedNamespace.PID, "PID"),
       service(FixedAddresses.LABEL, "`172.20.0.53`", "gives its task [fixed addresses](orchestration/groups.md#fixed-addresses)")
-          .members(CHECKED).since(Release.SIXTH, MANAGERS).validatedBy(FixedAddresses::validate)
+          .members(CHECKED).validatedBy(FixedAddresses::validate)
           .replacesTasksUnless((_, _) -> false),
       setting(ContainerSetting.GPUS, "`all`, `2`, `device=0,1`", "gives it [GPUs](../services/devices.md)").members(CHECKED),
       setting(ContainerSetting.DEVICES, "`/dev/dri`", "gives it [devices](../services/devices.md)").members(CHECKED),
@@ -134,81 +127,72 @@ public final class KnownLabels {
       setting(ContainerSetting.SELINUX, "`z`, `Z`, `/data:z`", "relabels all bind mounts, or the one at `/data`"),
       // A running container has its directories already, so a change replaces no task.
       settingForNewTasks(ContainerSetting.CREATE_HOST_PATH, "`true`, `/data`",
-          "creates missing directories of all bind mounts, or of the one at `/data`").members(FREE).since(THIRD, NOBODY),
+          "creates missing directories of all bind mounts, or of the one at `/data`").members(FREE),
 
       mounts(VolumeNames.UNPINNED,
-          "gives all its mounts, or those at these targets, no [home](../services/local-volumes.md#which-volumes-are-pinned)")
-          .since(SIXTH, NOBODY),
-      mounts(BackupLabels.EXCLUDED_MOUNTS, "leaves these mounts out of [its stack's backups](../services/stack-backups.md)")
-          .since(Release.SEVENTH, NOBODY),
-      mounts(BackupLabels.LIVE_MOUNTS, "its stack's backups read these mounts without a pause").since(Release.SEVENTH, NOBODY),
+          "gives all its mounts, or those at these targets, no [home](../services/local-volumes.md#which-volumes-are-pinned)"),
+      mounts(BackupLabels.EXCLUDED_MOUNTS, "leaves these mounts out of [its stack's backups](../services/stack-backups.md)"),
+      mounts(BackupLabels.LIVE_MOUNTS, "its stack's backups read these mounts without a pause"),
       option(ServiceOption.STOPPED, SWITCH, "stops all tasks until the label is removed")
-          .since(THIRD, MANAGERS).unversioned().rejectedUnless(KnownLabels::isBoolean, "is neither true nor false"),
+          .unversioned().rejectedUnless(KnownLabels::isBoolean, "is neither true nor false"),
       schedule(Schedule.LABEL, "`0 3 * * *`", "runs the service [on a schedule](../services/schedules.md)")
           .validatedBy(spec -> Schedule.validate(spec.getAnnotations())),
       schedule(Schedule.ZONE, "`Europe/Berlin`", "time zone of the schedule"),
       schedule(Schedule.OVERLAP, "`skip`, `replace`", "action if the previous run is still in progress"),
       schedule(Schedule.LATE, "`1h`", "how late a missed run may start"),
       service(TimeLimit.LABEL, "`10m`", "fails a job's run that [takes longer](../services/schedules.md#timeouts)")
-          .members(FREE).since(Release.FOURTH, MANAGERS).validatedBy(TimeLimit::validate),
+          .members(FREE).validatedBy(TimeLimit::validate),
       service(Sticky.LABEL, "`true`, `move`, `false`", "keeps each slot [with its data](../services/sticky.md)")
-          .members(CHECKED).since(THIRD, MANAGERS).unversioned().validatedBy(Sticky::validate),
+          .members(CHECKED).unversioned().validatedBy(Sticky::validate),
       service(NodeLoss.LABEL, "`replace`, `wait`, `at-most-one`",
           "what happens to its tasks when [their node is lost](../operate/outages.md#lost-nodes)")
-          .members(FREE).since(Release.FIFTH, MANAGERS).validatedBy(NodeLossLabel::validate)
+          .members(FREE).validatedBy(NodeLossLabel::validate)
           .replacesTasksUnless(NodeLossLabel::isSameForNodes),
       scaling(ScalingTarget.Kind.CPU.label(), "`70%`", "[scales the service](../services/scaling.md) to this CPU usage")
           .validatedBy(Scaling::validate),
       scaling(ScalingTarget.Kind.MEMORY.label(), "`70%`", "scales the service to this memory usage"),
-      scaling(ScalingTarget.Kind.REQUESTS.label(), "`50`", "scales the service to this many requests a second for each task")
-          .since(Release.FOURTH, MANAGERS),
+      scaling(ScalingTarget.Kind.REQUESTS.label(), "`50`", "scales the service to this many requests a second for each task"),
       scaling(Scaling.MIN, "a number", "minimum replicas"),
       scaling(Scaling.MAX, "a number", "maximum replicas"),
       option(ServiceOption.AVOID, "`spot`, `disk=slow`", "uses nodes with that label only if no other node fits")
-          .since(THIRD, MANAGERS).rejectedUnless(value -> NodeRanking.Avoided.parse(value).isPresent(),
+          .rejectedUnless(value -> NodeRanking.Avoided.parse(value).isPresent(),
               "is not a node label, write LABEL or LABEL=VALUE"),
       rollout(RolloutPolicy.CANARY, "`1`, `10%`", "tries a new version on [canaries](../services/canaries.md)")
           .advised().validatedBy(RolloutPolicy::validate),
       rollout(RolloutPolicy.FOR, "`10m`", "promotes the new version after this time"),
       rollout(RolloutPolicy.ON_FAILURE, "`rollback`, `pause`", "action if the new version fails"),
       rollout(RolloutPolicy.ERRORS, "`route`, `9090/metrics errors_total requests_total`",
-          "compares the error rates of the versions").since(THIRD, NODES),
-      rollout(RolloutPolicy.UPDATE, "`blue-green`", "starts a new version alongside the old one").since(THIRD, NODES).advised(),
+          "compares the error rates of the versions"),
+      rollout(RolloutPolicy.UPDATE, "`blue-green`", "starts a new version alongside the old one").advised(),
       rollout(RolloutPolicy.KEEP_OLD, "`10m`", "how long to keep the old tasks of a blue-green update"),
       rollout(RolloutPolicy.PROMOTE, "`true`", "promotes the waiting version; is not stored"),
 
       service(DeployLabels.VERIFY, "`false`, `true`",
           "excludes it from the [verification of deploys](../services/deploys.md), or includes it despite its update config")
-          .members(FREE).since(Release.SIXTH, NOBODY)
+          .members(FREE)
           .rejectedUnless(KnownLabels::isBoolean, "is neither true nor false"),
-      service(DeployLabels.TIMEOUT, "`10m`", "how long a new version may take to serve; the default is 3 minutes")
-          .members(FREE).since(Release.SIXTH, NOBODY)
+      service(DeployLabels.TIMEOUT, "`10m`", "how long a new version may take to serve; the default is 3 minutes").members(FREE)
           .rejectedUnless(value -> DeployLabels.parseTimeout(value).isPresent(), "is not a duration such as 90s or 10m"),
       service(DeployLabels.PATH, "`/health`, `none`", "the path that deploys request from its tasks; the default is `/`")
-          .members(FREE).since(Release.SEVENTH, NOBODY)
+          .members(FREE)
           .rejectedUnless(DeployLabels::isPath, "is neither none nor a path such as /health"),
       option(ServiceOption.SHARED_VOLUMES, SWITCH,
-          "allows a [second writer](../services/local-volumes.md#second-writers) on its volumes")
-          .since(Release.FIFTH, NOBODY).unversioned(),
-      option(ServiceOption.NO_OOM_SCORE, SWITCH, "gives new tasks no [default OOM score](../operate/node-pressure.md#defaults)")
-          .since(Release.SIXTH, NOBODY),
+          "allows a [second writer](../services/local-volumes.md#second-writers) on its volumes").unversioned(),
+      option(ServiceOption.NO_OOM_SCORE, SWITCH, "gives new tasks no [default OOM score](../operate/node-pressure.md#defaults)"),
       option(ServiceOption.REBALANCE, SWITCH, "moves running tasks to nodes that are new or came back"),
       option(ServiceOption.REPLACE_AT_ONCE, SWITCH, "replaces the tasks of a removed node without the restart delay"),
       option(ServiceOption.WARN_OF_UNKNOWN_LABELS, SWITCH, "warns if a constraint names a label that no node has"),
       option(ServiceOption.SPREAD_BY_RESERVATION, SWITCH, "prefers the least reserved of nodes with equal task counts"),
       option(ServiceOption.UNLABELLED_LAST, SWITCH, "uses nodes without the labels of its spread preferences last"),
       option(ServiceOption.WAIT_FOR_HEALTH, SWITCH, "does not stop a task as unhealthy before its first successful health check")
-          .since(Release.FOURTH, NOBODY).unversioned(),
-      option(ServiceOption.MAY_COMPLETE, SWITCH, "does not restart a task that exits with 0 by itself")
-          .since(Release.SIXTH, NOBODY).unversioned(),
-      option(ServiceOption.CONTAINER_NAME, "`db`", "names its container for `docker exec` and similar commands")
-          .since(Release.SIXTH, NOBODY).unversioned(),
+          .unversioned(),
+      option(ServiceOption.MAY_COMPLETE, SWITCH, "does not restart a task that exits with 0 by itself").unversioned(),
+      option(ServiceOption.CONTAINER_NAME, "`db`", "names its container for `docker exec` and similar commands").unversioned(),
       new Label(FixedAddresses.RESERVED_LABEL, Target.NETWORK, "`172.20.0.53`", "assigns these addresses only on request"),
       new Label(SharedNamespace.JOINED_LABEL, Target.CONTAINER, "", "the containers whose namespaces it shares"),
-      option(ServiceOption.REGISTRY_ONLY, SWITCH, "pulls the image from the registry, never from another node")
-          .since(THIRD, NOBODY),
+      option(ServiceOption.REGISTRY_ONLY, SWITCH, "pulls the image from the registry, never from another node"),
       option(ServiceOption.BUILT_IMAGE, "the service's image",
-          "keeps tasks off stock Docker Engines; managers set it if no registry has the image").since(THIRD, NOBODY),
+          "keeps tasks off stock Docker Engines; managers set it if no registry has the image"),
 
       new Label(VolumeNames.LABEL, Target.VOLUME, SWITCH,
           "`false` gives a local volume no [home](../services/local-volumes.md): its tasks start on any node"),
@@ -267,8 +251,6 @@ public final class KnownLabels {
 
   private static final Map<String, Label> SERVICE_LABELS = ALL.stream().filter(label -> label.target() == Target.SERVICE)
       .collect(Collectors.toMap(Label::name, label -> label));
-  private static final Comparator<Label> NEWEST_FIRST =
-      Comparator.comparing((Label label) -> label.since()).reversed().thenComparing(Label::name);
 
   private KnownLabels() {}
 
@@ -288,23 +270,23 @@ public final class KnownLabels {
   private static Label namespace(SharedNamespace namespace, String kind) {
     return service(namespace.label(), "`vpn`",
         "runs it in the [" + kind + " namespace](orchestration/groups.md#shared-namespaces) of that service")
-        .since(Release.SIXTH, NODES).validatedBy(namespace::validate).replacesTasksUnless((_, _) -> false);
+        .validatedBy(namespace::validate).replacesTasksUnless((_, _) -> false);
   }
 
   private static Label schedule(String name, String values, String help) {
-    return service(name, values, help).members(FREE).since(THIRD, MANAGERS);
+    return service(name, values, help).members(FREE);
   }
 
   private static Label scaling(String name, String values, String help) {
-    return service(name, values, help).members(FREE).since(THIRD, MANAGERS).unversioned().advised();
+    return service(name, values, help).members(FREE).unversioned().advised();
   }
 
   private static Label rollout(String name, String values, String help) {
-    return service(name, values, help).members(FREE).since(THIRD, MANAGERS).unversioned();
+    return service(name, values, help).members(FREE).unversioned();
   }
 
   private static Label setting(ContainerSetting<?> setting, String values, String help) {
-    return settingForNewTasks(setting, values, help).since(THIRD, NODES)
+    return settingForNewTasks(setting, values, help)
         .replacesTasksUnless((spec, task) -> setting.in(spec.getAnnotations()).equals(setting.in(task)));
   }
 
@@ -332,14 +314,9 @@ public final class KnownLabels {
     return Optional.ofNullable(SERVICE_LABELS.get(name));
   }
 
-  /** Returns the known labels that a service has, those of the newest release first. */
+  /** Returns the known labels that a service has. */
   public static Stream<Label> in(Annotations service) {
-    return service.getLabelsMap().keySet().stream().flatMap(name -> ofServices(name).stream()).sorted(NEWEST_FIRST);
-  }
-
-  /** Returns the newest label of a service that the nodes of its tasks must know. */
-  public static Optional<Label> neededByNodes(Annotations service) {
-    return service.getLabelsCount() == 0 ? Optional.empty() : in(service).filter(label -> label.neededBy() == NODES).findFirst();
+    return service.getLabelsMap().keySet().stream().flatMap(name -> ofServices(name).stream());
   }
 
   /** Returns why managers reject the labels of a service. */

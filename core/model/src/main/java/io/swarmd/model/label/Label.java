@@ -3,7 +3,6 @@ package io.swarmd.model.label;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.container.ContainerSetting;
-import io.swarmd.model.release.Release;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -27,23 +26,11 @@ public final class Label {
     FREE, CHECKED, FORBIDDEN
   }
 
-  /** The nodes that must support a label before it can be used. */
-  public enum NeededBy {
-    /** An older release may ignore it: a task then runs as before, or fails with a reason. */
-    NOBODY,
-    /** All managers, as each may lead. */
-    MANAGERS,
-    /** All managers, and the nodes that run the tasks. */
-    NODES
-  }
-
   private final String name;
   private final Target target;
   private final String values;
   private final String help;
   private MemberAccess members = MemberAccess.FORBIDDEN;
-  private Release since = Release.FIRST;
-  private NeededBy neededBy = NeededBy.NOBODY;
   private boolean versioned = true;
   private boolean advised;
   Function<ServiceSpec, Optional<String>> validator = _ -> Optional.empty();
@@ -64,12 +51,6 @@ public final class Label {
 
   Label members(MemberAccess access) {
     members = access;
-    return this;
-  }
-
-  Label since(Release release, NeededBy scope) {
-    since = release;
-    neededBy = scope;
     return this;
   }
 
@@ -128,15 +109,6 @@ public final class Label {
 
   public MemberAccess members() {
     return members;
-  }
-
-  /** The first release that acts on this label of services. */
-  public Release since() {
-    return since;
-  }
-
-  public NeededBy neededBy() {
-    return neededBy;
   }
 
   /** Whether changing only this label creates a new service version. */

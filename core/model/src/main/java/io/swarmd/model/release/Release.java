@@ -12,13 +12,11 @@ import java.util.stream.IntStream;
 /**
  * A release of swarmd. Releases are numbered from 1, and a node may report a later one than this program knows. Users know
  * release N as version 0.N.
- *
- * @param number a release understands all that those with lower numbers do
  */
 public record Release(int number) implements Comparable<Release> {
 
   /**
-   * The one list of releases, the oldest first. Tests of upgrades start from them; CONTRIBUTING.md says how to add one. Scripts
+   * The one list of releases, the oldest first. Tests open the data of each; CONTRIBUTING.md says how to add one. Scripts
    * read the quoted hashes of this file, so it must contain no others.
    */
   private static final List<String> COMMITS = List.of(
@@ -30,14 +28,6 @@ public record Release(int number) implements Comparable<Release> {
       "066152e05",
       "42a4a82f1");
 
-  public static final Release FIRST = new Release(1);
-  public static final Release SECOND = new Release(2);
-  public static final Release THIRD = new Release(3);
-  public static final Release FOURTH = new Release(4);
-  public static final Release FIFTH = new Release(5);
-  public static final Release SIXTH = new Release(6);
-  public static final Release SEVENTH = new Release(7);
-  public static final Release EIGHTH = new Release(8);
   /** This program. */
   public static final Release CURRENT = new Release(COMMITS.size() + 1);
 
@@ -102,16 +92,6 @@ public record Release(int number) implements Comparable<Release> {
     }
     return Optional.of("a rolling upgrade cannot go from " + this + " to " + target + ": upgrade to " + next
         + " first, or stop swarmd on all nodes, install " + target + " and reboot them");
-  }
-
-  /** Whether the node runs a swarmd of an earlier release than this one. */
-  public boolean isUnknownTo(NodeDescription node) {
-    return of(node).filter(its -> its.isBefore(this)).isPresent();
-  }
-
-  /** Whether the node runs a swarmd of this release or a later one. */
-  public boolean isKnownTo(NodeDescription node) {
-    return of(node).filter(its -> !its.isBefore(this)).isPresent();
   }
 
   /** The version of the node's swarmd, which starts with that of its release. Empty for other nodes. */

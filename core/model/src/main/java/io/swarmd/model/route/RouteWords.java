@@ -38,10 +38,6 @@ public final class RouteWords {
     return word.substring(0, opening + 1) + ESCAPE.matcher(word.substring(opening + 2, word.length() - 1)).replaceAll("$1");
   }
 
-  public static boolean hasQuotedValue(String label) {
-    return label.contains(OPENING);
-  }
-
   private static Stream<String> parts(String text, IntPredicate isSeparator) {
     List<String> parts = new ArrayList<>();
     boolean quoted = false;

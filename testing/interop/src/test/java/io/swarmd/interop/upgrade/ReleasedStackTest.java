@@ -93,7 +93,7 @@ class ReleasedStackTest {
   private List<Message> objects;
 
   static List<Release> releases() {
-    return Release.released().stream().filter(release -> !release.isBefore(Release.FOURTH)).toList();
+    return Release.released().stream().filter(release -> release.number() >= 4).toList();
   }
 
   @ParameterizedTest
@@ -104,7 +104,7 @@ class ReleasedStackTest {
     StoreView state = StoppedManager.in(directory.resolve("state/raft"), keys).objects();
     objects = Table.ALL.stream().<Message>flatMap(table -> state.all(table).stream()).toList();
     assertContents(release);
-    if (!release.isBefore(Release.FIFTH)) {
+    if (release.number() >= 5) {
       assertUsage();
     }
   }
@@ -135,10 +135,10 @@ class ReleasedStackTest {
         assertThat(swarmctl.shows("route", "ls", "--format", "{{.Route}} {{.Service}} {{.Target}}").lines())
             .filteredOn(route -> !route.startsWith("options.test "))
             .containsExactlyInAnyOrder("shop.test/api shop_web port 3000", "own.test shop_web port 80");
-        if (!release.isBefore(Release.FIFTH)) {
+        if (release.number() >= 5) {
           assertHistory(swarmctl);
         }
-        if (!release.isBefore(Release.SIXTH)) {
+        if (release.number() >= 6) {
           assertRollback(manager.swarm());
         }
         assertThat(restore(swarmctl, "shop_rows")).endsWith("\none row");
@@ -200,7 +200,7 @@ class ReleasedStackTest {
   /** No home is still to be created: a task has run on each, so a missing directory is lost data. */
   private void assertHomes(Release release, Node node) {
     List<String> names = new ArrayList<>(List.of("shop_files", "shop_rows"));
-    if (!release.isBefore(Release.SIXTH)) {
+    if (release.number() >= 6) {
       names.add("wiki:/var/backups/wiki");
     }
     assertThat(all(Resource.class).flatMap(stored -> VolumeHome.of(stored).stream()))
@@ -244,11 +244,11 @@ class ReleasedStackTest {
     assertHomes(release, node);
     assertThat(objects).noneMatch(InternalRecord::isUnreadable);
     assertRoutes(release);
-    if (!release.isBefore(Release.FIFTH)) {
+    if (release.number() >= 5) {
       assertRouteOptions();
       assertVolumeIdentity();
     }
-    if (!release.isBefore(Release.SIXTH)) {
+    if (release.number() >= 6) {
       assertRevisions();
       assertPlacementGroup();
     }
@@ -265,7 +265,7 @@ class ReleasedStackTest {
         .map(secret -> secret.getSpec().getData().toStringUtf8())).containsExactly(text("certificate.pem") + text("key.pem"));
     assertThat(ProxySecrets.settings(secret(ProxySecrets.SETTINGS))).isEqualTo(DoorSettings.newBuilder()
         .setAcmeUrl("https://127.0.0.1:14000/dir").setAcmeEmail("admin@shop.test").addTrustedProxies("192.0.2.0/24")
-        .setRouteHealthPath(release.isBefore(Release.FIFTH) ? "" : "/up").build());
+        .setRouteHealthPath(release.number() < 5 ? "" : "/up").build());
 
     DoorKeys keys = ProxySecrets.keys(secret(ProxySecrets.KEYS));
     HostCertificate host = ProxySecrets.certificate(secret(ProxySecrets.idOf("shop.test")));

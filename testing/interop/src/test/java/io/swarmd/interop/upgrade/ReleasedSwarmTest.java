@@ -36,7 +36,7 @@ class ReleasedSwarmTest {
   private Machine machine;
 
   static List<Release> releases() {
-    return Release.released().stream().filter(release -> !release.isBefore(Release.SEVENTH)).toList();
+    return Release.released().stream().filter(release -> release.number() >= 7).toList();
   }
 
   @ParameterizedTest
