@@ -330,7 +330,6 @@ public final class Agent implements AutoCloseable {
     }
 
     @Override
-    @SuppressWarnings("deprecation")
     public void news(NodeNews news) {
       if (!news.managers().isEmpty()) {
         listener.managers(news.managers());
@@ -338,9 +337,6 @@ public final class Agent implements AutoCloseable {
       news.node().ifPresent(executor::configure);
       if (news.node().isPresent() || news.rootCa().isPresent()) {
         listener.changed(news.node(), news.rootCa());
-      }
-      if (!news.keys().isEmpty()) {
-        executor.setNetworkKeys(news.keys());
       }
     }
 

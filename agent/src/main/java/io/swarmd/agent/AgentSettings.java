@@ -46,12 +46,6 @@ public record AgentSettings(
     return new AgentSettings(hostname, genericResources, tlsInfo, given, times, retryPause);
   }
 
-  /** @deprecated use the constructor */
-  @Deprecated
-  public AgentSettings withTimes(SessionTimes given) {
-    return new AgentSettings(hostname, genericResources, tlsInfo, joining, given, retryPause);
-  }
-
   public AgentSettings withGenericResources(List<GenericResource> resources) {
     return new AgentSettings(hostname, List.copyOf(resources), tlsInfo, joining, times, retryPause);
   }

@@ -13,7 +13,6 @@ import io.swarmd.agent.database.MemoryTaskDatabase;
 import io.swarmd.agent.session.FakeDispatcher;
 import io.swarmd.agent.session.FakeDispatcher.Mood;
 import io.swarmd.agent.worker.ScriptedExecutor;
-import io.swarmd.api.EncryptionKey;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.NodeStatus;
@@ -267,21 +266,6 @@ class AgentTest {
     dispatcher.send(dispatcher.message.toBuilder().setNode(node.toBuilder().setVXLANUDPPort(4789)).build());
     environment.runDue();
     assertThat(executor.configured).extracting(Node::getVXLANUDPPort).containsExactly(0, 4789);
-  }
-
-  private static EncryptionKey key(long time) {
-    return EncryptionKey.newBuilder().setLamportTime(time).build();
-  }
-
-  @Test
-  @Tag("dispatch-47")
-  void keysAreHandedOnOnlyWhenOneIsNew() {
-    dispatcher.message = dispatcher.message.toBuilder().addNetworkBootstrapKeys(key(1)).build();
-    started();
-    dispatcher.send(dispatcher.message);
-    dispatcher.send(dispatcher.message.toBuilder().addNetworkBootstrapKeys(key(2)).build());
-    environment.runDue();
-    assertThat(executor.keys).containsExactly(List.of(key(1)), List.of(key(1), key(2)));
   }
 
   @Test

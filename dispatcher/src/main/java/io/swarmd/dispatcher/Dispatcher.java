@@ -120,7 +120,7 @@ public final class Dispatcher implements AutoCloseable {
     this.ownNodeId = nodeId;
     this.clones = new CloneGuard(context, registry, sessionUpdates);
     this.registration = new Registration(context, registry, presence, sessionUpdates, nodeWrites, clones);
-    this.driverSecrets = DriverSecrets.reporting(secrets, loop, this::reportMissingSecret);
+    this.driverSecrets = new DriverSecrets(secrets, loop, this::reportMissingSecret);
     this.assignments = new Assignments(context, registry, driverSecrets);
     this.watch = new ClusterWatch(context, registry, presence, sessionUpdates, downNodes, assignments);
   }

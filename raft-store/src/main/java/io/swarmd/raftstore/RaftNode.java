@@ -416,7 +416,7 @@ final class RaftNode implements Incoming.Host, Outgoing.Host {
   }
 
   @Override
-  public Runnable streamOpened(PeerId peer, Optional<Lease> lease) {
+  public Runnable streamOpened(PeerId peer, Lease lease) {
     return running().map(now -> now.elections().streamOpened(peer, lease)).orElse(() -> { });
   }
 

@@ -36,6 +36,7 @@ class AdoptionTest {
     ManagedChannel channel = new PlainWire(Optional.of("node5")).channel(node.address());
     Metadata headers = new Metadata();
     headers.put(Metadata.Key.of("swarmd-raft-peer", Metadata.ASCII_STRING_MARSHALLER), "f5.node5@127.0.0.1:1");
+    headers.put(Metadata.Key.of("swarmd-raft-lease-millis", Metadata.ASCII_STRING_MARSHALLER), "500");
     Channel as = ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     CompletableFuture<Void> answered = new CompletableFuture<>();
     StreamObserver<RaftFrame> requests = RaftTransportGrpc.newStub(as).heartbeats(new StreamObserver<>() {

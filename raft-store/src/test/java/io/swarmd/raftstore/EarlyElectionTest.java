@@ -82,8 +82,8 @@ class EarlyElectionTest {
     }
   }
 
-  /** Managers of the first release, which do not know the call that asks whether a follower may start an election. */
-  private record FormerWire(PlainWire plain, AtomicInteger questions, AtomicInteger votes) implements Wire {
+  /** Fails the call that asks whether a follower may start an election. */
+  private record NoAgreementWire(PlainWire plain, AtomicInteger questions, AtomicInteger votes) implements Wire {
 
     @Override
     public NettyServerBuilder server(InetSocketAddress address) {
@@ -94,7 +94,7 @@ class EarlyElectionTest {
           String method = call.getMethodDescriptor().getBareMethodName();
           if ("AgreeToElection".equals(method)) {
             questions.incrementAndGet();
-            call.close(Status.UNIMPLEMENTED, new Metadata());
+            call.close(Status.INTERNAL, new Metadata());
             return new ServerCall.Listener<>() {};
           }
           if ("RequestVote".equals(method)) {
@@ -113,11 +113,11 @@ class EarlyElectionTest {
 
   /** Each vote request delays an election of their own. */
   @Test
-  void firstReleaseManagersGetNoVoteRequestsBeforeTimeout() throws Exception {
+  void noVotesAreRequestedWithoutAgreement() throws Exception {
     AtomicInteger questions = new AtomicInteger();
     AtomicInteger votes = new AtomicInteger();
     try (TestCluster cluster = new TestCluster(root, settings -> settings.withElectionTimeout(TOO_LATE))) {
-      cluster.wires = node -> Optional.of(new FormerWire(new PlainWire(Optional.of(node)), questions, votes));
+      cluster.wires = node -> Optional.of(new NoAgreementWire(new PlainWire(Optional.of(node)), questions, votes));
       cluster.start(3);
       cluster.put("a", "1");
       int before = votes.get();

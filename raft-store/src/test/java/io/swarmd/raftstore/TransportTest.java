@@ -116,6 +116,7 @@ class TransportTest {
     ManagedChannel channel = new PlainWire(certificate).channel(address);
     Metadata headers = new Metadata();
     headers.put(PEER, header);
+    headers.put(Metadata.Key.of("swarmd-raft-lease-millis", Metadata.ASCII_STRING_MARSHALLER), "500");
     Channel as = ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
     com.google.protobuf.ByteString vote = com.google.protobuf.ByteString.copyFrom(
         org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto.newBuilder().setServerRequest(

@@ -53,7 +53,7 @@ public final class CompressedBlobs {
     return offset >= 0 && offset % Block.SIZE == 0;
   }
 
-  /** Older nodes always send plain bytes. No blob contains its own digest, so the digest marks compressed blocks. */
+  /** A response may also have plain bytes. No blob contains its own digest, so the digest marks compressed blocks. */
   public static InputStream marked(String digest, InputStream blocks) {
     return new SequenceInputStream(new ByteArrayInputStream(marker(digest)), blocks);
   }

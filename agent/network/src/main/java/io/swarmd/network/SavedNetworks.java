@@ -119,6 +119,7 @@ final class SavedNetworks {
 
   /** Such a table is omitted entirely: with a part of it, a proxy would accept connections that it cannot serve. */
   private static boolean hasSecrets(ProxyTable proxy) {
-    return !proxy.certificates().isEmpty() || proxy.routes().values().stream().anyMatch(route -> route.getLoginsCount() > 0);
+    return !proxy.certificates().isEmpty()
+        || proxy.routes().values().stream().anyMatch(route -> route.getLoginsCount() > 0 || route.hasAccess());
   }
 }

@@ -65,6 +65,13 @@ class SavedNetworksTest {
   }
 
   @Test
+  void omitsHashedPasswords() {
+    message.addChangesBuilder().getRouteBuilder().setName("b.example").getAccessBuilder().addHashedUsers("ann:{SHA}x");
+    save();
+    assertThat(saved.load().orElseThrow().state().proxy()).isEqualTo(ClusterNetworks.NOTHING.proxy());
+  }
+
+  @Test
   void ignoresDamagedFile() throws IOException {
     save();
     byte[] bytes = Files.readAllBytes(directory.resolve("networks"));

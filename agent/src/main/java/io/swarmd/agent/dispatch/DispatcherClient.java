@@ -91,7 +91,7 @@ public interface DispatcherClient {
     return () -> {};
   }
 
-  /** Sends the checks of a proxy. Managers before release 0.5 do not have this call. */
+  /** Sends the checks of a proxy. Docker's managers do not have this call. */
   default Call reportProxyChecks(ReportProxyChecksRequest request, StreamObserver<ReportProxyChecksResponse> answer) {
     answer.onError(Status.UNIMPLEMENTED.asRuntimeException());
     return () -> {};

@@ -1,10 +1,8 @@
 package io.swarmd.agent.exec;
 
-import io.swarmd.api.EncryptionKey;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -29,15 +27,6 @@ public interface TaskExecutor extends AutoCloseable {
 
   /** Called with the node object when more than its status has changed. */
   default void configure(Node node) {}
-
-  /**
-   * Called with all gossip and encryption keys of the cluster's networks when one of them is new.
-   *
-   * @deprecated no executor of swarmd uses them; its networks get the gossip keys as a {@link
-   *     io.swarmd.agent.network.NetworkListener}
-   */
-  @Deprecated
-  default void setNetworkKeys(List<EncryptionKey> keys) {}
 
   /** Called once before any controller is created. The executor removes all remaining tasks that are not in the set. */
   default void sweep(Set<String> knownTaskIds) {}

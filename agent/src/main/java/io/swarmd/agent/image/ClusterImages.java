@@ -27,7 +27,7 @@ public interface ClusterImages {
   };
 
   /**
-   * Locates a task's image. Empty if the managers do not support this, like earlier releases and Docker Engines.
+   * Locates a task's image. Empty if the managers do not support this, like Docker Engines.
    *
    * @throws TemporaryFailure if no manager responds
    * @throws IllegalStateException if the image is not found

@@ -35,11 +35,6 @@ public final class LogPublishing implements TaskWatcher, AutoCloseable {
   private final Map<String, LoggedTask> tasks = new LinkedHashMap<>();
   private final Map<String, SubscriptionPublisher> publishers = new HashMap<>();
 
-  /** Without logs of removed tasks. */
-  public LogPublishing(Environment environment) {
-    this(environment, Optional.empty());
-  }
-
   public LogPublishing(Environment environment, Optional<SavedLogs> saved) {
     this.saved = saved;
     this.environment = environment;

@@ -139,7 +139,7 @@ public final class VolumeGuard {
     String volume = call.getVolume().getName();
     Optional<VolumeStamp> stamp = stamps.read(volume);
     if (stamp.isPresent()) {
-      // A manager before 0.5 sends no claim.
+      // A volume that is no longer pinned has no claim.
       stamps.write(volume, stamp.get().toBuilder().setState(VolumeStamp.State.SENT).setSentTo(call.getReceiverName())
           .setMoveId(call.hasClaim() ? call.getClaim().getMoveId() : call.getTaskId()).build());
     }

@@ -25,7 +25,7 @@ final class ReopeningStream<M> {
   /** Incremented with each new stream, so that messages of earlier streams are ignored. */
   private int generation;
 
-  /** @param unsupported called when the manager does not have this call, as SwarmKit's managers and earlier releases */
+  /** @param unsupported called when the manager does not have this call, as SwarmKit's managers */
   ReopeningStream(
       EventLoop loop, BiConsumer<DispatcherClient, StreamObserver<M>> call, Consumer<M> received, Runnable unsupported) {
     this.loop = loop;

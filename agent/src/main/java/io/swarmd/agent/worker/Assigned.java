@@ -76,17 +76,4 @@ public record Assigned(
       removed.add(id.apply(item));
     }
   }
-
-  /** @deprecated has no cluster volumes */
-  @Deprecated
-  public Assigned(boolean complete, boolean withDependencies, List<Secret> secrets, List<String> removedSecrets,
-      List<Config> configs, List<String> removedConfigs, List<Task> tasks, List<String> removedTasks, int volumes) {
-    this(complete, withDependencies, secrets, removedSecrets, configs, removedConfigs, tasks, removedTasks, List.of(), List.of());
-  }
-
-  /** @deprecated use {@link #attachedVolumes} and {@link #removedVolumes} */
-  @Deprecated
-  public int volumes() {
-    return attachedVolumes.size() + removedVolumes.size();
-  }
 }

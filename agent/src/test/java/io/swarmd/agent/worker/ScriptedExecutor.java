@@ -7,7 +7,6 @@ import io.swarmd.agent.exec.TaskExecutor;
 import io.swarmd.agent.exec.TaskLogs;
 import io.swarmd.agent.network.NetworkListener;
 import io.swarmd.api.ContainerStatus;
-import io.swarmd.api.EncryptionKey;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
@@ -29,7 +28,6 @@ public final class ScriptedExecutor implements TaskExecutor, NetworkListener {
   /** The calls in order, such as {@code prepare a} or {@code start a}. */
   public final List<String> calls = new ArrayList<>();
   public final List<Node> configured = new ArrayList<>();
-  public final List<List<EncryptionKey>> keys = new ArrayList<>();
   public final List<NetworksMessage> networks = new ArrayList<>();
   public final Map<String, TaskDependencies> dependencies = new HashMap<>();
   /** Null for a machine that does not answer. */
@@ -71,12 +69,6 @@ public final class ScriptedExecutor implements TaskExecutor, NetworkListener {
   @Override
   public void configure(Node node) {
     configured.add(node);
-  }
-
-  @Override
-  @SuppressWarnings("deprecation")
-  public void setNetworkKeys(List<EncryptionKey> all) {
-    keys.add(all);
   }
 
   @Override

@@ -339,7 +339,7 @@ public final class NodeImageLookup implements ImageLookup {
     }
 
     private static boolean isDenied(RegistryAnswer answer) {
-      return PullFailureKind.reported(answer.getReason(), answer.getError()) == PullFailureKind.DENIED;
+      return PullFailureKind.reported(answer.getReason()) == PullFailureKind.DENIED;
     }
 
     private static boolean isRejection(Outcome<RegistryAnswer> outcome) {

@@ -194,7 +194,7 @@ final class SourceRules {
   /** The registry's state after a failure. A rate limit causes a longer backoff. */
   static RegistryState.Failed failure(RegistryState before, FindImageRequest report, long nowNanos) {
     int failures = 1 + failures(before);
-    PullFailureKind refusal = PullFailureKind.reported(report.getRegistryReason(), report.getRegistryError());
+    PullFailureKind refusal = PullFailureKind.reported(report.getRegistryReason());
     Backoff backoff = refusal == PullFailureKind.LIMIT ? RATE_LIMIT_BACKOFF : BACKOFF;
     return new RegistryState.Failed(report.getRegistryError(), failures, refusal == PullFailureKind.DENIED,
         nowNanos + backoff.after(failures).toNanos());

@@ -35,7 +35,10 @@ import java.util.stream.Collectors;
 /** The routes, certificates and settings that proxies need. Only nodes with a proxy get them (docs/reference/routes.md, 2.2). */
 final class ProxyItems {
 
-  /** No header has this digest, so nodes of release 0.4, which ignore {@link RouteAccess}, admit nobody. */
+  /**
+   * A digest that no header has. It marks a route as protected for nodes that do not look at {@link RouteAccess}: those of 0.7
+   * would save its passwords on disk, and a worker that was left far behind would admit everybody.
+   */
   private static final String NO_LOGIN = "0".repeat(64);
 
   private final Topics topics;

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -49,24 +48,11 @@ public final class DriverSecrets implements ProvidedSecrets {
   private record Fetch(int wanted, Map<String, ProvidedSecret> provided, List<Runnable> cancellations,
       List<CompletableFuture<?>> handled) {}
 
-  /** @param leftOut receives a task and the reason why one of its secrets is missing */
-  public DriverSecrets(SecretProvider provider, EventLoop loop, BiConsumer<Task, String> leftOut) {
-    this(provider, loop, task -> {
-      if (task.getStatus().getState() == TaskState.REJECTED) {
-        leftOut.accept(task, task.getStatus().getErr());
-      }
-    });
-  }
-
-  private DriverSecrets(SecretProvider provider, EventLoop loop, Consumer<Task> report) {
+  /** @param report receives a task with a new status, which counts only while no node has the task */
+  public DriverSecrets(SecretProvider provider, EventLoop loop, Consumer<Task> report) {
     this.provider = provider;
     this.loop = loop;
     this.report = report;
-  }
-
-  /** @param report receives a task with a new status, which counts only while no node has the task */
-  public static DriverSecrets reporting(SecretProvider provider, EventLoop loop, Consumer<Task> report) {
-    return new DriverSecrets(provider, loop, report);
   }
 
   /** Gets all secrets that the tasks need from drivers. Completes on the loop when each has arrived or failed. */

@@ -80,10 +80,4 @@ public record SessionContent(List<WeightedPeer> managers, List<EncryptionKey> ne
         keys.stream().collect(Collectors.groupingBy(EncryptionKey::getSubsystem, Collectors.counting()));
     return perSubsystem.values().stream().allMatch(count -> count == KEYS_PER_SUBSYSTEM);
   }
-
-  /** @deprecated use {@link #NONE} with {@link #withCluster} and {@link #withMembers} */
-  @Deprecated
-  public static SessionContent of(Cluster cluster, List<Member> members) {
-    return NONE.withCluster(cluster).withMembers(members);
-  }
 }

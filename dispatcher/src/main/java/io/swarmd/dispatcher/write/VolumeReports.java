@@ -17,12 +17,7 @@ public final class VolumeReports implements WriteRule<VolumeReports.Unpublished>
    *
    * @param failure why it could not; empty if it has
    */
-  public record Unpublished(String nodeId, String failure) {
-
-    public Unpublished(String nodeId) {
-      this(nodeId, "");
-    }
-  }
+  public record Unpublished(String nodeId, String failure) {}
 
   @Override
   public boolean write(Transaction transaction, String volumeId, Unpublished report) {

@@ -18,6 +18,7 @@ import io.swarmd.api.v1.Team;
 import io.swarmd.dispatcher.Samples;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.access.Policy;
+import io.swarmd.model.image.PullFailureKind;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.store.Table;
@@ -102,7 +103,8 @@ class ImageFinderTest {
   }
 
   private CompletableFuture<FindImageResponse> afterPullFailure(String taskId, String error) {
-    return requestImage(FindImageRequest.newBuilder().setTaskId(taskId).setRegistryError(error));
+    return requestImage(FindImageRequest.newBuilder().setTaskId(taskId).setRegistryError(error)
+        .setRegistryReason(error.isEmpty() ? "" : PullFailureKind.of(500, error).name()));
   }
 
   private static Status status(CompletableFuture<?> failed) {
@@ -419,9 +421,8 @@ class ImageFinderTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"LIMIT, not found, false, 60", "DENIED, expired, true, 10", "OTHER, denied, false, 10", "NEWER, denied, false, 10",
-      "'', denied, true, 10"})
-  void theTextOfAPullErrorCountsOnlyWithoutACode(String code, String text, boolean isFinal, int seconds) {
+  @CsvSource({"LIMIT, not found, false, 60", "DENIED, expired, true, 10", "OTHER, denied, false, 10", "NEWER, denied, false, 10"})
+  void onlyTheCodeOfAPullErrorCounts(String code, String text, boolean isFinal, int seconds) {
     FindImageRequest report = FindImageRequest.newBuilder().setRegistryReason(code).setRegistryError(text).build();
 
     assertThat(SourceRules.failure(KnownImage.NOTHING.registry(), report, 0))

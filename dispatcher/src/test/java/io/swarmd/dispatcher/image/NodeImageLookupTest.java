@@ -10,6 +10,7 @@ import io.swarmd.api.v1.RegistryAnswer;
 import io.swarmd.api.v1.ResolvedImage;
 import io.swarmd.dispatcher.Samples;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.image.PullFailureKind;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.mount.DeclaredVolumes;
 import io.swarmd.store.Table;
@@ -51,7 +52,8 @@ class NodeImageLookupTest {
   }
 
   private void registryFails(String error) {
-    List.of("n1", "n2", "n3").forEach(id -> nodes.registry.put(id, RegistryAnswer.newBuilder().setError(error).build()));
+    RegistryAnswer failure = RegistryAnswer.newBuilder().setError(error).setReason(PullFailureKind.of(500, error).name()).build();
+    List.of("n1", "n2", "n3").forEach(id -> nodes.registry.put(id, failure));
   }
 
   private void registryResponds(String nodeId) {

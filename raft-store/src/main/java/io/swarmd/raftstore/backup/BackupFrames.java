@@ -112,10 +112,4 @@ public final class BackupFrames implements Iterator<byte[]> {
   private byte[] frame(Frame.Kind kind, byte[] content) {
     return new Frame(kind, content).seal(sealer, number++);
   }
-
-  /** @deprecated leaves out the managers' addresses: use {@link #BackupFrames(StoreView, List, UnlockKey, Instant)} */
-  @Deprecated
-  public BackupFrames(StoreView view, UnlockKey key, Instant now) {
-    this(view, List.of(), key, now);
-  }
 }

@@ -195,11 +195,4 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
       }
     }
   }
-
-  /** @deprecated its backups leave out the managers' addresses: use the other constructor */
-  @Deprecated
-  public BackupService(Environment environment, Supplier<StoreView> views, Supplier<CompletableFuture<Void>> barrier,
-      Executor workers) {
-    this(environment, views, List::of, barrier, workers);
-  }
 }

@@ -1,6 +1,5 @@
 package io.swarmd.raftstore.consistency;
 
-import io.grpc.Status;
 import io.swarmd.api.v1.StateReport;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.proto.ReasonTrailer;
@@ -49,7 +48,6 @@ public final class StateComparison {
   private final Consumer<IOException> onFailure;
   private final Runnable onConfirmed;
   private final Set<RaftPeerId> differing = ConcurrentHashMap.newKeySet();
-  private final Set<RaftPeerId> olderPeers = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean failed = new AtomicBoolean();
   /** Replaced in each term and at each new difference, so that responses to earlier calls do not count. */
   private volatile Set<RaftPeerId> agreeing = ConcurrentHashMap.newKeySet();
@@ -154,9 +152,6 @@ public final class StateComparison {
           + ", but it had acknowledged entry " + acknowledged);
     } else if (LogRules.conflicts(applied, request)) {
       addDiffering(leader.toRatis());
-      if (olderPeers.contains(leader.toRatis())) {
-        outvoted(leader.toRatis());
-      }
     }
   }
 
@@ -171,8 +166,10 @@ public final class StateComparison {
 
   private void call(RaftPeerId peer, Term begun, Set<RaftPeerId> agreed) {
     var _ = outgoing.compareStates(peer, reportFor(peer), TIMEOUT).whenCompleteAsync((response, failure) -> {
-      boolean responded = failure == null ? onResponse(peer, response) : onError(peer, failure);
-      if (responded && agreesWith(peer)) {
+      if (failure != null) {
+        onError(peer, failure);
+      }
+      if (failure == null && onResponse(peer, response) && agreesWith(peer)) {
         agreed.add(peer);
         confirmIfAgreed(begun, agreed);
       } else if (begun.leader().isPresent() && !begun.confirmed().isDone()) {
@@ -186,18 +183,11 @@ public final class StateComparison {
     return response.getPeer().equals(peer.toString());
   }
 
-  /** Returns true for a manager of an older release, which cannot compare and is trusted. */
-  private boolean onError(RaftPeerId peer, Throwable failure) {
-    if (Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED) {
-      olderPeers.add(peer);
-      differing.remove(peer);
-      return true;
-    }
+  private void onError(RaftPeerId peer, Throwable failure) {
     // A new group that has removed this node no longer tells it its epoch. Followers leave the decision to their leader.
     if (ReasonCode.NODE_REMOVED.name().equals(ReasonTrailer.read(failure)) && (leadsMajority() || leader().isEmpty())) {
       fail(SupersededException.removed(Epochs.nextTerm(term.number()), address(peer)));
     }
-    return false;
   }
 
   private void confirmIfAgreed(Term begun, Set<RaftPeerId> agreed) {
@@ -216,7 +206,6 @@ public final class StateComparison {
 
   private void receive(StateReport report) {
     RaftPeerId peer = RaftPeerId.valueOf(report.getPeer());
-    olderPeers.remove(peer);
     if (!report.getMembersList().contains(division.getId().toString())) {
       checkMembership(report);
       return;

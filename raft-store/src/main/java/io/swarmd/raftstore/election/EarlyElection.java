@@ -65,10 +65,10 @@ public final class EarlyElection {
   /**
    * A peer that leads, or believes so, starts to send entries or heartbeats.
    *
-   * @param lease the peer's own lease, if it reported one
+   * @param lease the peer's own lease
    * @return must be run when that stream ends
    */
-  public Runnable streamOpened(PeerId peer, Optional<Lease> lease) {
+  public Runnable streamOpened(PeerId peer, Lease lease) {
     contacts.streamOpened(peer, lease);
     return () -> streamEnded(peer);
   }
@@ -260,7 +260,7 @@ public final class EarlyElection {
     private final Map<PeerId, Contact> contacts = new ConcurrentHashMap<>();
     private final Lease maxLease;
 
-    /** @param maxLease the lease assumed for peers that do not report theirs */
+    /** @param maxLease the lease assumed for a peer that has opened no stream */
     Contacts(Lease maxLease) {
       this.maxLease = maxLease;
     }
@@ -270,9 +270,9 @@ public final class EarlyElection {
           new Contact(System.nanoTime(), before == null ? 0 : before.streams(), before == null ? maxLease : before.lease()));
     }
 
-    void streamOpened(PeerId peer, Optional<Lease> lease) {
+    void streamOpened(PeerId peer, Lease lease) {
       contacts.compute(peer, (id, before) -> new Contact(before == null ? System.nanoTime() : before.lastContactNanos(),
-          before == null ? 1 : before.streams() + 1, lease.orElse(maxLease)));
+          before == null ? 1 : before.streams() + 1, lease));
     }
 
     /** Returns whether that was the peer's last open stream. */

@@ -1,6 +1,5 @@
 package io.swarmd.raftstore.state;
 
-import io.swarmd.identity.file.DurableFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -53,11 +52,5 @@ public final class FileTrees {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
     }
-  }
-
-  /** @deprecated use {@link DurableFile#write} */
-  @Deprecated
-  public static void replace(Path file, byte[] bytes) throws IOException {
-    DurableFile.write(file, bytes, DurableFile.PRIVATE);
   }
 }

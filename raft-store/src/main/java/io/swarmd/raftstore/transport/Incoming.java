@@ -53,42 +53,28 @@ public final class Incoming {
      * @return the reply to send
      * @throws IOException when none must be sent
      */
-    default RequestVoteReplyProto voting(RequestVoteRequestProto request, RequestVoteReplyProto reply)
-        throws IOException, InterruptedException {
-      voting(reply);
-      return reply;
-    }
-
-    /** As above, for hosts that never change Ratis' reply. */
-    default void voting(RequestVoteReplyProto reply) throws IOException {}
+    RequestVoteReplyProto voting(RequestVoteRequestProto request, RequestVoteReplyProto reply)
+        throws IOException, InterruptedException;
 
     /** Completes once it is confirmed that this manager still leads, or at once when it does not believe that it leads. */
-    default CompletableFuture<Void> stillLeads() {
-      return CompletableFuture.completedFuture(null);
-    }
+    CompletableFuture<Void> stillLeads();
 
     /** Rejects a peer whose requests Ratis must not see. */
-    default void admit(PeerId peer) throws StatusException {}
+    void admit(PeerId peer) throws StatusException;
 
     /**
      * Called before Ratis sees a leader's entries or heartbeat.
      *
      * @param acknowledged the last index that the leader knows this manager to have had, or -1
      */
-    default void appending(PeerId leader, AppendEntriesRequestProto request, long acknowledged) {}
+    void appending(PeerId leader, AppendEntriesRequestProto request, long acknowledged);
 
     /** Whether the log has synced this entry, and so all before it, and this manager is still in the leader's term. */
-    default boolean mayAcknowledge(TermIndex entry, long leaderTerm) {
-      return false;
-    }
+    boolean mayAcknowledge(TermIndex entry, long leaderTerm);
 
-    default InstallSnapshotReplyProto install(RaftServer server, InstallSnapshotRequestProto chunk) throws IOException {
-      return server.installSnapshot(chunk);
-    }
+    InstallSnapshotReplyProto install(RaftServer server, InstallSnapshotRequestProto chunk) throws IOException;
 
-    default StateReport compare(StateReport report) throws StatusException {
-      throw Status.UNIMPLEMENTED.asException();
-    }
+    StateReport compare(StateReport report) throws StatusException;
 
     /** A peer has called from this address. */
     void heardFrom(PeerId peer, String address);
@@ -96,12 +82,10 @@ public final class Incoming {
     /**
      * A peer has started to send entries or heartbeats.
      *
-     * @param lease the peer's lease as a leader; empty for managers of the first release, which do not send it
+     * @param lease the peer's lease as a leader
      * @return must be run when this stream ends
      */
-    default Runnable streamOpened(PeerId peer, Optional<Lease> lease) {
-      return () -> {};
-    }
+    Runnable streamOpened(PeerId peer, Lease lease);
   }
 
   private final Host host;

@@ -42,14 +42,12 @@ public final class Outgoing implements RaftServerRpc {
   /** What the sending of entries and snapshots needs from this manager. */
   public interface Host {
     /** Completes once the newest snapshot is known to be intact. */
-    default CompletableFuture<Void> verifySnapshots() {
-      return CompletableFuture.completedFuture(null);
-    }
+    CompletableFuture<Void> verifySnapshots();
 
-    default void logUnreadable(IOException cause) {}
+    void logUnreadable(IOException cause);
 
     /** A follower has rejected entries, or is unreachable. */
-    default void streamFailed() {}
+    void streamFailed();
   }
 
   private final Host host;
@@ -67,15 +65,10 @@ public final class Outgoing implements RaftServerRpc {
    */
   public Outgoing(PeerChannels channels, PeerId self, String address, Duration timeout, Host host) {
     this.host = host;
-    this.peers = new Peers(channels, new Sender(self, address, Optional.of(Lease.of(timeout)), -1));
+    this.peers = new Peers(channels, new Sender(self, address, Lease.of(timeout), -1));
     this.timeout = timeout;
     this.lease = Lease.of(timeout);
     this.stillLeading = new LeadershipCheck(lease);
-  }
-
-  /** Without checks of this manager's files, as in release 0.1. */
-  public Outgoing(PeerChannels channels, PeerId self, String address, Duration timeout) {
-    this(channels, self, address, timeout, new Host() {});
   }
 
   Peers peers() {
@@ -122,7 +115,7 @@ public final class Outgoing implements RaftServerRpc {
     return lease;
   }
 
-  /** For a leader of the first release this is Ratis' own lease, slightly shorter than the election timeout. */
+  /** The lease to assume for a peer that has not yet named its own. */
   public Lease longestLease() {
     return new Lease(timeout);
   }

@@ -15,10 +15,10 @@ import java.util.Optional;
  * The sender of a call according to its headers: the peer and its current address. Trusted only when the caller's certificate has
  * the same node id.
  *
- * @param lease the peer's lease as a leader; empty for managers of the first release, which do not send it
+ * @param lease the peer's lease as a leader
  * @param acknowledged the last index that the peer, as a leader, knows the receiver to have had; -1 if it names none
  */
-record Sender(PeerId peer, String address, Optional<Lease> lease, long acknowledged) {
+record Sender(PeerId peer, String address, Lease lease, long acknowledged) {
   static final Metadata.Key<String> ACKNOWLEDGED =
       Metadata.Key.of("swarmd-raft-acknowledged-index", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -33,15 +33,19 @@ record Sender(PeerId peer, String address, Optional<Lease> lease, long acknowled
     if (at < 0) {
       throw new IllegalArgumentException("not a Raft peer: " + text);
     }
+    String leaseMillis = headers.get(LEASE);
+    if (leaseMillis == null) {
+      throw new IllegalArgumentException("Raft peer " + text + " names no lease");
+    }
     return new Sender(PeerId.parse(text.substring(0, at)), text.substring(at + 1),
-        Optional.ofNullable(headers.get(LEASE)).map(millis -> new Lease(Duration.ofMillis(Long.parseLong(millis)))),
+        new Lease(Duration.ofMillis(Long.parseLong(leaseMillis))),
         Optional.ofNullable(headers.get(ACKNOWLEDGED)).map(Long::parseLong).orElse(-1L));
   }
 
   Metadata headers() {
     Metadata headers = new Metadata();
     headers.put(PEER, peer + "@" + address);
-    lease.ifPresent(own -> headers.put(LEASE, Long.toString(own.duration().toMillis())));
+    headers.put(LEASE, Long.toString(lease.duration().toMillis()));
     return headers;
   }
 

@@ -6,7 +6,6 @@ import io.swarmd.raftstore.election.EarlyElection.Contacts;
 import io.swarmd.raftstore.transport.Lease;
 import io.swarmd.raftstore.transport.PeerId;
 import java.time.Duration;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ContactsTest {
@@ -23,17 +22,17 @@ class ContactsTest {
 
   @Test
   void unreportedLeaseDefaultsToMaximum() {
-    contacts.streamOpened(LEADER, Optional.empty());
+    contacts.recordContact(LEADER);
     assertThat(leaseLeft()).isEqualTo(MAX_LEASE.expiry());
   }
 
   /** The lease may change when a manager is upgraded. */
   @Test
   void lastReportedLeaseApplies() {
-    contacts.streamOpened(LEADER, Optional.empty());
+    contacts.streamOpened(LEADER, MAX_LEASE);
     contacts.recordContact(LEADER);
     Lease own = new Lease(Duration.ofMillis(500));
-    contacts.streamOpened(LEADER, Optional.of(own));
+    contacts.streamOpened(LEADER, own);
     contacts.recordContact(LEADER);
     assertThat(leaseLeft()).isEqualTo(own.expiry());
   }

@@ -7,6 +7,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.v1.RaftTransportGrpc;
+import io.swarmd.api.v1.StateReport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -29,17 +30,20 @@ public final class ScriptedFollower implements AutoCloseable {
   /** Whether its replies to heartbeats accept the leader. */
   public volatile boolean follows = true;
   private final Server server;
+  /** As the leader has addressed it. */
+  private volatile String id = "";
 
   public ScriptedFollower(Function<AppendEntriesRequestProto, AppendEntriesReplyProto.Builder> onBatch,
       Function<InstallSnapshotRequestProto, InstallSnapshotReplyProto.Builder> onChunk) throws IOException {
     ServerServiceDefinition service = ServerServiceDefinition.builder(Frames.SERVICE)
-        .addMethod(RaftTransportGrpc.getCompareStatesMethod(),
-            ServerCalls.asyncUnaryCall((_, reply) -> reply.onError(Status.UNIMPLEMENTED.asException())))
+        .addMethod(RaftTransportGrpc.getCompareStatesMethod(), ServerCalls.asyncUnaryCall(this::agree))
         .addMethod(Frames.APPEND_ENTRIES, ServerCalls.asyncBidiStreamingCall(replies -> stream(replies, request -> {
+          id = request.getServerRequest().getReplyId().toStringUtf8();
           batches.add(request);
           return onBatch.apply(request);
         })))
         .addMethod(Frames.HEARTBEATS, ServerCalls.asyncBidiStreamingCall(replies -> stream(replies, request -> {
+          id = request.getServerRequest().getReplyId().toStringUtf8();
           heartbeats.incrementAndGet();
           return AppendEntriesReplyProto.newBuilder().setIsHearbeat(true).setResult(follows
               ? AppendEntriesReplyProto.AppendResult.SUCCESS : AppendEntriesReplyProto.AppendResult.NOT_LEADER);
@@ -56,6 +60,16 @@ public final class ScriptedFollower implements AutoCloseable {
         .addMethod(Frames.READ_INDEX, ServerCalls.asyncUnaryCall((request, reply) -> refuse(reply)))
         .build();
     server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0)).addService(service).build().start();
+  }
+
+  /** Reports the caller's state as its own. */
+  private void agree(StateReport report, StreamObserver<StateReport> reply) {
+    if (id.isEmpty()) {
+      reply.onError(Status.UNAVAILABLE.asException());
+      return;
+    }
+    reply.onNext(report.toBuilder().setPeer(id).setDurableIndex(-1).setLeadsMajority(false).build());
+    reply.onCompleted();
   }
 
   private static void refuse(StreamObserver<?> reply) {

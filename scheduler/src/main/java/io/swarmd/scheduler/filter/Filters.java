@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The rules that a node must pass to get a task, in the order in which they are checked. The first that fails is the reason. */
@@ -365,16 +364,5 @@ public final class Filters {
     public String explain(int refusedNodes) {
       return Filter.onNodes("cannot fulfill requested CSI volume mounts", refusedNodes);
     }
-  }
-
-  @Deprecated
-  public String explain(int filter, int refusedHosts) {
-    return explain(new Reason(filter, ""), refusedHosts);
-  }
-
-  @Deprecated
-  public String explain(int[] refusedByFilter) {
-    return explain(IntStream.range(0, refusedByFilter.length).filter(filter -> refusedByFilter[filter] > 0).boxed()
-        .collect(Collectors.toMap(filter -> new Reason(filter, ""), filter -> refusedByFilter[filter])));
   }
 }

@@ -14,10 +14,6 @@ public final class ReadyFilter implements Filter {
 
   private final boolean allowsDrained;
 
-  public ReadyFilter() {
-    this.allowsDrained = false;
-  }
-
   /** The orchestrator creates a proxy for a drained node only to replace the last one. */
   public ReadyFilter(Task task) {
     this.allowsDrained = RouteProxy.is(task);

@@ -18,12 +18,6 @@ import java.util.List;
 public record Charge(String taskId, String serviceId, Resources reserved, List<GenericResource> assigned,
     List<PortNumber> hostPorts, boolean active, boolean preset, long slot, long taskSet) {
 
-  /** For a task without a slot. */
-  public Charge(String taskId, String serviceId, Resources reserved, List<GenericResource> assigned, List<PortNumber> hostPorts,
-      boolean active, boolean preset) {
-    this(taskId, serviceId, reserved, assigned, hostPorts, active, preset, 0, 0);
-  }
-
   public static Charge of(Task task, boolean preset) {
     return new Charge(task.getId(), task.getServiceId(), Available.reservedBy(task.getSpec()),
         task.getAssignedGenericResourcesList(), PortNumber.onHost(task.getEndpoint()),

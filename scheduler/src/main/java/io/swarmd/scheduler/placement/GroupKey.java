@@ -17,11 +17,6 @@ import java.util.List;
 public record GroupKey(String serviceId, long specVersion, TaskSpec spec, List<PortNumber> hostPorts,
     List<String> networks, long gpuSlot, long taskSet, Annotations service) {
 
-  /** For tasks without GPUs. */
-  public GroupKey(String serviceId, long specVersion, TaskSpec spec, List<PortNumber> hostPorts, List<String> networks) {
-    this(serviceId, specVersion, spec, hostPorts, networks, 0, 0, Annotations.getDefaultInstance());
-  }
-
   public static GroupKey of(Task task) {
     List<String> networks = task.getNetworksCount() == 0 ? List.of() : task.getNetworksList().stream()
         .map(attachment -> attachment.getNetwork().getDriverState().getName()).toList();

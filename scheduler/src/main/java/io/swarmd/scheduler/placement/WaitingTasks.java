@@ -40,19 +40,7 @@ public final class WaitingTasks {
   private final Set<Group> changed = new LinkedHashSet<>();
   private long position = -1;
 
-  /** For tasks without cluster volumes. */
-  public WaitingTasks(Hosts hosts) {
-    this(hosts, new Volumes(hosts));
-  }
-
-  /** For tasks of no team. */
-  public WaitingTasks(Hosts hosts, Volumes volumes) {
-    this(hosts, volumes, task -> Optional.empty(), _ -> true);
-  }
-
   /**
-   * For all tasks.
-   *
    * @param teams finds a task's team; the answer must stay the same for each service
    * @param isCurrent whether the service exists and has the group's version
    */

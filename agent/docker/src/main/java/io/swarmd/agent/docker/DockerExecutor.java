@@ -133,30 +133,13 @@ public final class DockerExecutor implements TaskExecutor {
   }
 
   /**
-   * Opens an executor on an Engine of this machine, whose containers can be in cluster networks.
+   * Opens an executor for a node.
    *
-   * @param networks provides the cluster networks, in the network namespace of the Engine; the caller closes it
-   * @throws IllegalStateException if there is no Engine or the network plugin cannot be opened, with the reason
-   */
-  public static DockerExecutor open(String address, String nodeId, TaskNetworks networks) {
-    return open(address, nodeId, networks, NetworkPlugin.DIRECTORY);
-  }
-
-  /**
-   * The same for a node that offers the Docker API itself.
-   *
-   * @param networks empty if the Engine's containers cannot be in cluster networks
+   * @param networks provides the cluster networks, in the network namespace of the Engine; the caller closes it. Empty if the
+   *     Engine's containers cannot be in cluster networks
    * @param socket replaces Docker's socket in containers that mount it
-   */
-  public static DockerExecutor open(String address, String nodeId, Optional<TaskNetworks> networks,
-      Optional<DockerSocket> socket) {
-    return open(address, nodeId, networks, socket, Optional.empty());
-  }
-
-  /**
-   * The same for a node that exchanges images with others.
-   *
    * @param images a directory for parts of images, with as much room as images need; empty if they all come from registries
+   * @throws IllegalStateException if there is no Engine or the network plugin cannot be opened, with the reason
    */
   public static DockerExecutor open(String address, String nodeId, Optional<TaskNetworks> networks,
       Optional<DockerSocket> socket, Optional<Path> images) {

@@ -155,10 +155,8 @@ class RealRegistryTest {
     FindImageRequest pull = nodes.asked.getLast();
     RegistryAnswer lookup = lookUp(image, login);
     assertThat(List.of(pull.getRegistryReason(), lookup.getReason())).as("%s%s", pull, lookup).containsOnly(kind.name());
-    assertThat(List.of(pull.getRegistryError(), lookup.getError())).allSatisfy(text -> {
-      assertThat(text).containsPattern(cause);
-      assertThat(PullFailureKind.ofLegacyText(text)).as("for an older manager").isEqualTo(kind);
-    });
+    assertThat(List.of(pull.getRegistryError(), lookup.getError()))
+        .allSatisfy(text -> assertThat(text).containsPattern(cause));
   }
 
   private Task.Builder run(String image, String login) {

@@ -12,8 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * Who may use a route, as entries of the map {@code options}. {@code BACKEND.locked} names a lock, and all other entries admit
- * someone to that lock. Changed rules are a new lock, so one command switches them. The configuration of release 0.4 finds no
- * login for such a lock and admits nobody. Pure.
+ * someone to that lock. Changed rules are a new lock, so one command switches them. Pure.
  */
 final class AccessRules {
 

@@ -50,11 +50,6 @@ record BackendStats(List<Map<String, String>> rows, Optional<Map<String, Long>> 
     return tasks().flatMap(row -> responseCounts(row).stream()).anyMatch(count -> count > 0);
   }
 
-  /** Whether one of the current tasks has refused a connection. */
-  boolean refused() {
-    return tasks().anyMatch(row -> number(row, "econ") + number(row, "wredis") + number(row, "wretr") > 0);
-  }
-
   /** @param route its name and problem */
   void addTo(DoorCounters.Builder counters, RouteCounters route) {
     rows.stream().filter(row -> row.get("svname").equals(BACKEND)).forEach(row -> counters.addRoutes(route.toBuilder()

@@ -21,7 +21,7 @@ final class FailedPages {
 
   private FailedPages() {}
 
-  /** Adds the pages to the tasks that have failed requests. Blocks. A proxy of an earlier release has none. */
+  /** Adds the pages to the tasks that have failed requests. Blocks. */
   static void addTo(DoorCounters.Builder counters, HaproxySocket socket) throws IOException {
     if (counters.getTasksMap().values().stream().allMatch(task -> task.getBad() == 0)) {
       return;

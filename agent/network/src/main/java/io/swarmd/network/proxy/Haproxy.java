@@ -46,7 +46,7 @@ final class Haproxy {
   private final Entries routes;
   private final Entries options;
   private final Entries proxies;
-  private final Optional<Entries> balancers;
+  private final Entries balancers;
   /** By backend and name: whether the server takes requests. Others are deleted once they have no connection. */
   private final Map<String, Map<String, Boolean>> servers = new HashMap<>();
   /** The certificate that HAProxy accepted or rejected, by host. Digests are computed only for others. */
@@ -99,7 +99,7 @@ final class Haproxy {
     this.options = new Entries("options");
     this.proxies = new Entries("proxies");
     this.features = ProxyFeatures.read(socket);
-    this.balancers = features == ProxyFeatures.OUTDATED ? Optional.empty() : Optional.of(new Entries("balancers"));
+    this.balancers = new Entries("balancers");
     for (Map<String, String> row : socket.table("show servers state", " ")) {
       if (!row.get("srv_name").equals(WAITING_SERVER)) {
         servers.computeIfAbsent(row.get("be_name"), _ -> new HashMap<>())
@@ -147,9 +147,7 @@ final class Haproxy {
     options.putAll(wanted);
     DoorConfig config = plan.table().config().orElseThrow();
     proxies.setKeys(config.getTrustedProxiesList());
-    if (balancers.isPresent()) {
-      balancers.get().setKeys(config.getProxyProtocolFromList());
-    }
+    balancers.setKeys(config.getProxyProtocolFromList());
     Map<String, Set<String>> serving = new HashMap<>();
     Map<String, String> keys = new HashMap<>();
     for (Map.Entry<String, String> route : backends.entrySet()) {
@@ -175,20 +173,16 @@ final class Haproxy {
     used.addAll(servers.keySet());
     chosen.keySet().retainAll(plan.table().routes().keySet());
     List<DoorRoute> unplaced = plan.table().routes().values().stream()
-        .filter(route -> !chosen.getOrDefault(route.getName(), "").startsWith(ProxyFiles.backendPrefix(compresses(route))))
+        .filter(route -> !chosen.getOrDefault(route.getName(), "").startsWith(ProxyFiles.backendPrefix(route.getCompress())))
         .toList();
     if (!unplaced.isEmpty()) {
       // An interrupted write may have left the logins of a removed route, whose keys end with its backend.
       options.held.keySet().forEach(key -> used.add(key.substring(key.lastIndexOf('.') + 1)));
     }
     for (DoorRoute route : unplaced) {
-      freeBackend(used, compresses(route)).ifPresent(backend -> chosen.put(route.getName(), backend));
+      freeBackend(used, route.getCompress()).ifPresent(backend -> chosen.put(route.getName(), backend));
     }
     return chosen;
-  }
-
-  private boolean compresses(DoorRoute route) {
-    return route.getCompress() && features != ProxyFeatures.OUTDATED;
   }
 
   /** Requests that still wait in the backend of a removed route must not reach the tasks of another. */
@@ -290,7 +284,7 @@ final class Haproxy {
 
   private void writeDefaultCertificate(String pem) throws IOException {
     String digest = Sha256.hex(pem);
-    if (features != ProxyFeatures.OUTDATED && !pem.isEmpty() && !digest.equals(options.held.get(DEFAULT_DIGEST))) {
+    if (!pem.isEmpty() && !digest.equals(options.held.get(DEFAULT_DIGEST))) {
       String name = new ProxyFiles(directory).defaultCertificate().toString();
       // Recorded first: if HAProxy rejects it, the placeholder stays and the next write succeeds.
       options.putAll(Map.of(DEFAULT_DIGEST, digest));

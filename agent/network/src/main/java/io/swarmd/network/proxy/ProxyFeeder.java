@@ -57,7 +57,7 @@ final class ProxyFeeder {
   private String lastFailure = "";
 
   /** @param problem empty if there is none */
-  private record Served(String backend, int port, boolean watched, String problem) {}
+  private record Served(String backend, boolean watched, String problem) {}
 
   ProxyFeeder(Task task, NodeNetworks networks, Path directory, CheckReporter checks) {
     this.task = task;
@@ -167,11 +167,11 @@ final class ProxyFeeder {
     Map<String, Served> all = new HashMap<>();
     proxy.backends().forEach((name, backend) -> {
       DoorRoute route = known.proxy().routes().get(name);
-      all.put(name, new Served(backend, route.getPort(), route.getWatched(), route.getNetworkIdsList().stream().limit(1)
+      all.put(name, new Served(backend, route.getWatched(), route.getNetworkIdsList().stream().limit(1)
           .map(id -> networkProblems.getOrDefault(id, ""))
           .filter(problem -> !problem.isEmpty()).findFirst().map("a proxy cannot join the service's network: "::concat)
           .or(() -> Optional.ofNullable(rejected.get(name.split("/", 2)[0])).map("a proxy rejects the certificate; "::concat))
-          .or(() -> proxy.features().problem(route, known.proxy().config().orElseThrow()))
+          .or(() -> proxy.features().problem(route))
           .orElse("")));
     });
     return all;
@@ -183,11 +183,9 @@ final class ProxyFeeder {
     try {
       for (Map.Entry<String, Served> route : served.entrySet()) {
         BackendStats stats = BackendStats.read(socket, route.getValue().backend());
-        String problem = stats.answered() || !route.getValue().problem().isEmpty() ? route.getValue().problem()
-            : closedPort(stats, route.getValue().port());
-        ReasonCode reason = route.getValue().problem().isEmpty() ? ReasonCode.ROUTE_PORT_CLOSED : ReasonCode.OTHER;
+        String problem = route.getValue().problem();
         RouteCounters state = RouteCounters.newBuilder().setName(route.getKey()).setProblem(problem)
-            .setReason(problem.isEmpty() ? "" : reason.name()).build();
+            .setReason(problem.isEmpty() ? "" : ReasonCode.OTHER.name()).build();
         stats.addTo(counters, state);
       }
       FailedPages.addTo(counters, socket);
@@ -211,12 +209,5 @@ final class ProxyFeeder {
     } catch (IOException silent) {
       return Map.of();
     }
-  }
-
-  /** For leaders of release 0.4, which take no checks. Empty if no task has refused a connection. */
-  private static String closedPort(BackendStats stats, int port) {
-    return stats.refused()
-        ? ReasonCode.ROUTE_PORT_CLOSED.toString() + port
-            + ": specify the correct port as HOST:PORT, and make sure the program listens on 0.0.0.0" : "";
   }
 }

@@ -39,15 +39,9 @@ public enum PullFailureKind {
     };
   }
 
-  /** Reads a node's report. The text counts only if the node is too old to send a code. */
-  public static PullFailureKind reported(String code, String text) {
-    return code.isEmpty() ? ofLegacyText(text)
-        : Stream.of(values()).filter(kind -> kind.name().equals(code)).findFirst().orElse(OTHER);
-  }
-
-  /** How releases before 0.6 classify a node's shortened error. */
-  public static PullFailureKind ofLegacyText(String text) {
-    return match(text, LIMIT_CODES, DENIAL_CODES);
+  /** Reads the code in a node's report. */
+  public static PullFailureKind reported(String code) {
+    return Stream.of(values()).filter(kind -> kind.name().equals(code)).findFirst().orElse(OTHER);
   }
 
   private static PullFailureKind match(String text, String limit, String denial) {

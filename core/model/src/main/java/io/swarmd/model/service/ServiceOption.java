@@ -2,7 +2,6 @@ package io.swarmd.model.service;
 
 import io.swarmd.api.Annotations;
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.api.Task;
 import java.util.Optional;
 
 /**
@@ -63,11 +62,5 @@ public enum ServiceOption {
   /** Whether the option is on in these annotations of a service. */
   public boolean isOn(Annotations ofService) {
     return Boolean.parseBoolean(ofService.getLabelsOrDefault(label, ""));
-  }
-
-  /** @deprecated use {@link #isOn(Annotations)} with the annotations that the task has of its service */
-  @Deprecated
-  public boolean isOn(Task task) {
-    return isOn(task.getServiceAnnotations());
   }
 }

@@ -77,10 +77,4 @@ public record AllocatedNetwork(Network network, List<AddressPool> pools, List<In
         .orElseThrow();
     return subnet.withPrefix(address);
   }
-
-  /** @deprecated name the family: use {@link #takeNext(AddressFamily)} */
-  @Deprecated
-  public Optional<IpAddress> takeNext() {
-    return families().stream().map(this::takeNext).flatMap(Optional::stream).findFirst();
-  }
 }

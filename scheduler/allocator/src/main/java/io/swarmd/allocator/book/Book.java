@@ -1,6 +1,5 @@
 package io.swarmd.allocator.book;
 
-import io.swarmd.allocator.pool.LocalSubnets;
 import io.swarmd.allocator.pool.NumberPool;
 import io.swarmd.allocator.pool.SubnetPool;
 import io.swarmd.allocator.pool.Subnets;
@@ -9,7 +8,6 @@ import io.swarmd.model.address.AddressFamily;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.port.PortNumber;
 import io.swarmd.store.ordered.Multimaps;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -309,23 +307,5 @@ public final class Book {
       }
       return freed;
     }
-  }
-
-  /** @deprecated takes an address of the first family only: name the family */
-  @Deprecated
-  public Optional<IpAddress> takeAddress(Subject subject, AllocatedNetwork network) {
-    return network.families().stream().findFirst().flatMap(family -> takeAddress(subject, network, family));
-  }
-
-  /** @deprecated assigns no IPv6 subnets: use {@link #Book(Subnets, PortRules)} */
-  @Deprecated
-  public Book(SubnetPool ipv4, PortRules portRules) {
-    this(new Subnets(ipv4, new LocalSubnets("", List.of())), portRules);
-  }
-
-  /** @deprecated use {@link #network} */
-  @Deprecated
-  public Collection<AllocatedNetwork> networks() {
-    return networks.values();
   }
 }

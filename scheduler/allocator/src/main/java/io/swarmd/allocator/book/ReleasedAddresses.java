@@ -70,10 +70,4 @@ public final class ReleasedAddresses {
     return node.getReleasedAddressesList().stream().filter(entry ->
         Duration.between(WireTime.instant(entry.getReleasedAt()), now).abs().compareTo(HOLD) < 0);
   }
-
-  /** @deprecated leaves out removed networks, whose subnets stay reserved too: use {@link #after(Node, List, Instant)} */
-  @Deprecated
-  public static List<ReleasedAddress> after(Node node, List<NetworkAttachment> attachments, Book book, Instant now) {
-    return after(node, attachments, now).stream().filter(entry -> book.network(entry.getNetworkId()).isPresent()).toList();
-  }
 }

@@ -62,11 +62,4 @@ public record NodePlan(boolean create, List<Task> shutDown, List<Task> delete) {
   private static List<Task> wanted(Collection<Task> tasks) {
     return tasks.stream().filter(TaskStates::wanted).toList();
   }
-
-  /** @deprecated for programs of the first release; use the method that knows whether the service waits */
-  @Deprecated
-  public static NodePlan of(Optional<Node> node, Collection<Task> tasks, ServiceConstraints constraints,
-      TaskDrift drift, UnaryOperator<List<Task>> updatable) {
-    return of(node, tasks, constraints, drift, false, updatable);
-  }
 }

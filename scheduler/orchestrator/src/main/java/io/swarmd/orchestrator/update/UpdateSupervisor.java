@@ -22,7 +22,6 @@ import io.swarmd.orchestrator.work.TimedQueue;
 import io.swarmd.orchestrator.work.Worklist;
 import io.swarmd.orchestrator.work.Writes;
 import io.swarmd.store.StoreView;
-import io.swarmd.store.Table;
 import io.swarmd.store.rules.ReadinessGate;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,7 +35,6 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * Controls the updates, at most one for each service (orchestration sheet, section 10). It decides which slots are next; {@link
@@ -82,18 +80,6 @@ public final class UpdateSupervisor {
    * @param slots the tasks that decide the state of each slot, in the order in which to update them
    */
   public void show(Service service, SequencedMap<Slot, List<Task>> slots, TaskDrift drift, StoreView view, Instant now) {
-    show(service, slots, drift, task -> hasReplacedAWorkingTask(task, drift, view),
-        () -> new FailingSlots(service, drift, view, now).tasks(slots.values()), now);
-  }
-
-  /** @deprecated a new leader does not wait for tasks that no node takes: pass the view */
-  @Deprecated
-  public void show(Service service, SequencedMap<Slot, List<Task>> slots, TaskDrift drift, Instant now) {
-    show(service, slots, drift, _ -> false, List::of, now);
-  }
-
-  private void show(Service service, SequencedMap<Slot, List<Task>> slots, TaskDrift drift, Predicate<Task> needed,
-      Supplier<List<Task>> findFailing, Instant now) {
     String id = service.getId();
     boolean isInherited = inherited.remove(id);
     if (!service.getRollout().getTrial().getFailure().isEmpty()) {
@@ -117,11 +103,11 @@ public final class UpdateSupervisor {
       return;
     }
     List<Task> earlier = isInherited ? madeEarlier(service, slots.values(), drift) : List.of();
-    List<Task> failing = dirty.isEmpty() ? List.of() : findFailing.get();
+    List<Task> failing = dirty.isEmpty() ? List.of() : new FailingSlots(service, drift, view, now).tasks(slots.values());
     if (!earlier.isEmpty() || !failing.isEmpty()) {
       int updated = failing.isEmpty() ? earlier.size() : slots.size() - dirty.size();
       RollingUpdate update = begin(service, new RollingUpdate(service, dirty, updated, now));
-      goOn(update, earlier, needed, now);
+      goOn(update, earlier, task -> hasReplacedAWorkingTask(task, drift, view), now);
       recheck(update, failing, now);
       takeTurns(update);
       if (update.exhausted()) {
@@ -512,18 +498,5 @@ public final class UpdateSupervisor {
 
   public Optional<Instant> nextDue() {
     return ends.next();
-  }
-
-  /** @deprecated ignores the task's node and the other tasks of its slot: use {@link #taskChanged(Task, StoreView, Instant)} */
-  @Deprecated
-  public void taskChanged(Task task, Instant now) {
-    changed(task, TaskEnd.isFaultOfVersion(task), slot -> Optional.empty(), now);
-  }
-
-  /** @deprecated dates a rollback with the last change of the service: use {@link #writeStatus(String, StoreView, Instant)} */
-  @Deprecated
-  public void writeStatus(String serviceId, StoreView view) {
-    writeStatus(serviceId, view, view.get(Table.SERVICE, serviceId)
-        .map(service -> WireTime.instant(service.getMeta().getUpdatedAt())).orElse(Instant.EPOCH));
   }
 }

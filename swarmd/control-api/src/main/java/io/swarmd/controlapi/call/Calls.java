@@ -306,17 +306,4 @@ public final class Calls {
       scheduleCheck();
     }
   }
-
-  /** @deprecated use {@link #writeWithSnapshot} */
-  @Deprecated
-  public <R> void writeOn(StreamObserver<R> observer, Supplier<Function<StoreView, Function<Transaction, R>>> prepare) {
-    writeWithSnapshot(observer, prepare);
-  }
-
-  /** @deprecated use {@link #writeAsync} */
-  @Deprecated
-  public <R> void writeAfter(
-      StreamObserver<R> observer, Supplier<Function<StoreView, CompletableFuture<Function<Transaction, R>>>> prepare) {
-    writeAsync(observer, prepare);
-  }
 }

@@ -37,7 +37,6 @@ import io.swarmd.store.move.TaskMoves;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -45,18 +44,11 @@ import java.util.stream.Collectors;
 public final class Nodes {
 
   private final ManagerGroup managers;
-  private final Optional<Environment> environment;
+  private final Environment environment;
 
   public Nodes(ManagerGroup managers, Environment environment) {
     this.managers = managers;
-    this.environment = Optional.of(environment);
-  }
-
-  /** @deprecated without a clock, a drain stops all tasks at once */
-  @Deprecated
-  public Nodes(ManagerGroup managers) {
-    this.managers = managers;
-    this.environment = Optional.empty();
+    this.environment = environment;
   }
 
   public Function<StoreView, GetNodeResponse> get(GetNodeRequest request) {
@@ -103,8 +95,8 @@ public final class Nodes {
         Node changed = stored.toBuilder().setSpec(request.getSpec())
             .setMeta(Meta.newBuilder(stored.getMeta()).setVersion(request.getNodeVersion())).build();
         boolean drains = NodeFitness.drained(changed) && !NodeFitness.drained(stored);
-        if (drains && hasOthers && environment.isPresent()) {
-          changed = withEvacuation(changed, Calls.unfiltered(tx), environment.get().now());
+        if (drains && hasOthers) {
+          changed = withEvacuation(changed, Calls.unfiltered(tx), environment.now());
         } else if (Evacuations.of(changed).isEmpty()) {
           changed = Evacuations.end(changed);
         }

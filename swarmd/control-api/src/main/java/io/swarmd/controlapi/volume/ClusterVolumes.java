@@ -1,7 +1,6 @@
 package io.swarmd.controlapi.volume;
 
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.swarmd.api.CapacityRange;
 import io.swarmd.api.CreateVolumeRequest;
 import io.swarmd.api.CreateVolumeResponse;
@@ -188,16 +187,5 @@ public final class ClusterVolumes {
       }
       return RemoveVolumeResponse.getDefaultInstance();
     };
-  }
-
-  /**
-   * The error of releases without cluster volumes.
-   *
-   * @deprecated they are supported
-   */
-  @Deprecated
-  public static StatusRuntimeException refusal(String what) {
-    return Refusal.unimplemented(what + ", because cluster volumes are not supported yet: "
-        + "use a mount of type volume or bind");
   }
 }

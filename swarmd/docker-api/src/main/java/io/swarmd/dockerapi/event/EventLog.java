@@ -76,15 +76,6 @@ public final class EventLog implements AutoCloseable {
     this.patienceMillis = patienceMillis;
   }
 
-  /** Tries a failed watch again each second. */
-  public static EventLog start(Managers managers) {
-    return start(managers, EventLog::afterASecond);
-  }
-
-  static CompletableFuture<Void> afterASecond() {
-    return new CompletableFuture<Void>().completeOnTimeout(null, 1, TimeUnit.SECONDS);
-  }
-
   /** @param nextChange its result completes when a failed watch is worth another try */
   public static EventLog start(Managers managers, Supplier<CompletableFuture<Void>> nextChange) {
     return start(managers, nextChange, PATIENCE_MILLIS);

@@ -366,11 +366,4 @@ public final class LocalEngine {
       return line;
     }
   }
-
-  /** @deprecated compare with {@link ApiVersion#NEWEST} */
-  @Deprecated
-  public static String lower(String version) {
-    ApiVersion engine = ApiVersion.parse(version);
-    return (engine.compareTo(ApiVersion.NEWEST) < 0 ? engine : ApiVersion.NEWEST).toString();
-  }
 }

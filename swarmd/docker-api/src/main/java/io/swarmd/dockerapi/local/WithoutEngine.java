@@ -37,10 +37,7 @@ public final class WithoutEngine {
 
   /** @param engine provides the error text */
   public static void routes(Routes routes, LocalEngine engine) {
-    routes(routes, new Refusal(engine::absence));
-  }
-
-  private static void routes(Routes routes, Refusal refusal) {
+    Refusal refusal = new Refusal(engine::absence);
     routes.get("/containers/json", call -> Reply.ok(NODES.arrayNode()))
         .get("/images/json", call -> Reply.ok(NODES.arrayNode()))
         .get("/plugins", call -> Reply.ok(NODES.arrayNode()))
@@ -64,11 +61,5 @@ public final class WithoutEngine {
 
   private static Reply missing(String text, Call call) {
     throw Failure.notFound(text + call.variable("name"));
-  }
-
-  /** @deprecated does not say which Engine is missing: use {@link #routes(Routes, LocalEngine)} */
-  @Deprecated
-  public static void routes(Routes routes) {
-    routes(routes, new Refusal(() -> "this node has no Docker Engine: start swarmd with --engine-addr pointing to one"));
   }
 }

@@ -45,10 +45,6 @@ public final class Services {
   private final BuiltImages built;
   private final DeployKeepAlive deploys;
 
-  public Services(Managers managers) {
-    this(managers, new BuiltImages());
-  }
-
   /** @param built what clients were told of images before they create a service */
   public Services(Managers managers, BuiltImages built) {
     this.managers = managers;

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -219,12 +218,6 @@ public final class Shape implements Values.Located {
 
     public Shape build() {
       return new Shape(this);
-    }
-
-    /** @deprecated errors of the rule cannot name the place: use {@link #then(BiConsumer)} */
-    @Deprecated
-    public <B extends Message.Builder> Table then(Consumer<B> rule) {
-      return this.<B>then((message, place) -> rule.accept(message));
     }
   }
 

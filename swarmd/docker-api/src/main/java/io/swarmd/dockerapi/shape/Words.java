@@ -21,21 +21,18 @@ public final class Words implements Values.Located {
   private final EnumValueDescriptor whenEmpty;
   private final Optional<String> refusal;
   private final boolean anyCase;
-  private final boolean lenient;
 
-  private Words(Map<EnumValueDescriptor, String> words, EnumValueDescriptor whenEmpty, Optional<String> refusal,
-      boolean anyCase, boolean lenient) {
+  private Words(Map<EnumValueDescriptor, String> words, EnumValueDescriptor whenEmpty, Optional<String> refusal, boolean anyCase) {
     this.words = words;
     this.whenEmpty = whenEmpty;
     this.refusal = refusal;
     this.anyCase = anyCase;
-    this.lenient = lenient;
   }
 
   public static Words of(EnumDescriptor kind) {
     Map<EnumValueDescriptor, String> words = new LinkedHashMap<>();
     kind.getValues().forEach(value -> words.put(value, value.getName().toLowerCase(Locale.ROOT)));
-    return new Words(words, kind.findValueByNumber(0), Optional.empty(), false, false);
+    return new Words(words, kind.findValueByNumber(0), Optional.empty(), false);
   }
 
   /** Writes dashes in the names, as in {@code stop-first}. */
@@ -51,22 +48,22 @@ public final class Words implements Values.Located {
   private Words changed(UnaryOperator<String> change) {
     Map<EnumValueDescriptor, String> changed = new LinkedHashMap<>();
     words.forEach((value, word) -> changed.put(value, change.apply(word)));
-    return new Words(changed, whenEmpty, refusal, anyCase, lenient);
+    return new Words(changed, whenEmpty, refusal, anyCase);
   }
 
   /** Sets the value for a missing or empty word. */
   public Words otherwise(ProtocolMessageEnum value) {
-    return new Words(words, value.getValueDescriptor(), refusal, anyCase, lenient);
+    return new Words(words, value.getValueDescriptor(), refusal, anyCase);
   }
 
   /** Sets the error message for unknown words; {@code %s} is replaced by the word. */
   public Words refusing(String text) {
-    return new Words(words, whenEmpty, Optional.of(text), anyCase, lenient);
+    return new Words(words, whenEmpty, Optional.of(text), anyCase);
   }
 
   /** Accepts words in any case, as Engines do for some enums only. */
   public Words inAnyCase() {
-    return new Words(words, whenEmpty, refusal, true, lenient);
+    return new Words(words, whenEmpty, refusal, true);
   }
 
   @Override
@@ -79,8 +76,7 @@ public final class Words implements Values.Located {
     String word = PlainValues.text(json, place);
     return word.isEmpty() ? whenEmpty : words.entrySet().stream()
         .filter(entry -> anyCase ? entry.getValue().equalsIgnoreCase(word) : entry.getValue().equals(word))
-        .map(Map.Entry::getKey).findFirst().or(() -> Optional.of(whenEmpty).filter(none -> lenient))
-        .orElseThrow(() -> unknown(word, place));
+        .map(Map.Entry::getKey).findFirst().orElseThrow(() -> unknown(word, place));
   }
 
   private BodyFault unknown(String word, FieldLocation place) {
@@ -91,11 +87,5 @@ public final class Words implements Values.Located {
   @Override
   public Optional<Object> whenAbsent(Optional<Object> stored, FieldLocation place) {
     return Optional.of(whenEmpty);
-  }
-
-  /** @deprecated takes a misspelt word for a missing one: use {@link #otherwise} for missing words only */
-  @Deprecated
-  public Words lenient() {
-    return new Words(words, whenEmpty, refusal, anyCase, true);
   }
 }

@@ -41,15 +41,4 @@ public final class ManagerGate {
       return managers.channel().get();
     });
   }
-
-  /** @deprecated does not say why a node has failed: a {@link NodeGate} does */
-  @Deprecated
-  public static Failure refusal(NodeLife.State state) {
-    return (switch (state) {
-      case INACTIVE, ERROR -> SwarmRefusal.NOT_IN_SWARM;
-      case PENDING -> SwarmRefusal.IS_PREPARED;
-      case ACTIVE -> SwarmRefusal.IS_WORKER;
-      case LOCKED -> SwarmRefusal.IS_LOCKED;
-    }).failure();
-  }
 }

@@ -55,14 +55,6 @@ public interface NodeLife {
       this(listenAddress, advertiseAddress, availability, autolock, forceNewCluster, addressPools, subnetSize, dataPathPort,
           dataPathAddress, Optional.empty());
     }
-
-    /** @deprecated use the constructor with all components */
-    @Deprecated
-    public Founding(String listenAddress, String advertiseAddress, String availability, boolean autolock,
-        boolean forceNewCluster, List<String> addressPools, int subnetSize, int dataPathPort) {
-      this(listenAddress, advertiseAddress, availability, autolock, forceNewCluster, addressPools, subnetSize,
-          dataPathPort, "");
-    }
   }
 
   /**
@@ -80,13 +72,6 @@ public interface NodeLife {
    */
   record Joining(String listenAddress, String advertiseAddress, List<String> managers, String token,
       String availability, String dataPathAddress) {
-
-    /** @deprecated use the constructor with all components */
-    @Deprecated
-    public Joining(String listenAddress, String advertiseAddress, List<String> managers, String token,
-        String availability) {
-      this(listenAddress, advertiseAddress, managers, token, availability, "");
-    }
   }
 
   Standing standing();

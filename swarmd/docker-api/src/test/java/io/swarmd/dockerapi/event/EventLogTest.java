@@ -88,7 +88,7 @@ class EventLogTest {
         throw new Failure(503, "no manager");
       }
       return channel;
-    }), EventLog::afterASecond, TimeUnit.DAYS.toMillis(1));
+    }), () -> new CompletableFuture<Void>().completeOnTimeout(null, 1, TimeUnit.SECONDS), TimeUnit.DAYS.toMillis(1));
   }
 
   @AfterEach

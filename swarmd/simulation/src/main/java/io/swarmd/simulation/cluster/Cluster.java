@@ -140,7 +140,8 @@ public class Cluster implements Managers {
   /** Adds a machine with an agent. Use a manager's name to give that manager an agent. Call this before {@link #start}. */
   public final SimulatedWorker addWorker(String nodeId) {
     SimulatedWorker worker = new SimulatedWorker(environment, nodeId, machines.describe(nodeId),
-        new SimulatedConnections(environment, network, this, nodeId), disks.on(nodeId), observer);
+        new SimulatedConnections(environment, network, this, nodeId, keys -> observer.keysReceived(nodeId, keys)),
+        disks.on(nodeId), observer);
     worker.machine().data().setRemoteReader(volumeCalls::read);
     worker.machine().fetchImagesBy(task -> images.fetch(nodeId, task));
     workers.add(worker);

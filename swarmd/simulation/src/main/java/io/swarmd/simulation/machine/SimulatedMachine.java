@@ -5,7 +5,6 @@ import io.swarmd.agent.exec.TaskDependencies;
 import io.swarmd.agent.exec.TaskExecutor;
 import io.swarmd.agent.lease.Watchdog;
 import io.swarmd.agent.network.NetworkListener;
-import io.swarmd.api.EncryptionKey;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.CountedRequests;
@@ -21,7 +20,6 @@ import io.swarmd.simulation.storage.MachineDisks;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -259,12 +257,6 @@ public final class SimulatedMachine implements TaskExecutor, NetworkListener, Wa
   @Override
   public void setNetworks(NetworksMessage message) {
     observer.networksReceived(nodeId, message);
-  }
-
-  @Override
-  @SuppressWarnings("deprecation")
-  public void setNetworkKeys(List<EncryptionKey> keys) {
-    observer.keysReceived(nodeId, keys);
   }
 
   @Override

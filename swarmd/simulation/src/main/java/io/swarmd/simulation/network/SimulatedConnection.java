@@ -11,6 +11,7 @@ import io.swarmd.api.AttachNetworkResponse;
 import io.swarmd.api.Certificate;
 import io.swarmd.api.DetachNetworkRequest;
 import io.swarmd.api.DetachNetworkResponse;
+import io.swarmd.api.EncryptionKey;
 import io.swarmd.api.HeartbeatRequest;
 import io.swarmd.api.HeartbeatResponse;
 import io.swarmd.api.IssueNodeCertificateResponse;
@@ -51,18 +52,20 @@ final class SimulatedConnection implements DispatcherClient, AuthorityClient {
   private final String nodeId;
   private final String gateway;
   private final Executor callbacks;
+  private final Consumer<List<EncryptionKey>> keysReceived;
   private final Consumer<Boolean> ended;
   private final List<SimulatedCall<?>> calls = new ArrayList<>();
   private boolean closed;
 
   /** @param ended called at the end with whether the manager has served the node */
   SimulatedConnection(Network network, Managers managers, String nodeId, String gateway, Executor callbacks,
-      Consumer<Boolean> ended) {
+      Consumer<List<EncryptionKey>> keysReceived, Consumer<Boolean> ended) {
     this.network = network;
     this.managers = managers;
     this.nodeId = nodeId;
     this.gateway = gateway;
     this.callbacks = callbacks;
+    this.keysReceived = keysReceived;
     this.ended = ended;
     network.opened(this);
   }
@@ -135,7 +138,7 @@ final class SimulatedConnection implements DispatcherClient, AuthorityClient {
 
   @Override
   public Call session(SessionRequest request, StreamObserver<SessionMessage> answers) {
-    return stream(answers, (dispatcher, place, call) -> {
+    return stream(new SessionKeys(answers, keysReceived), (dispatcher, place, call) -> {
       if (!managers.admits(place, nodeId)) {
         call.failWith(Status.UNAVAILABLE.withDescription("the node's certificate has expired"));
         return;

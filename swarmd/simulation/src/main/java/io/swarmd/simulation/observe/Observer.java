@@ -62,7 +62,7 @@ public interface Observer {
   /** An agent has received the networks. */
   default void networksReceived(String nodeId, NetworksMessage message) {}
 
-  /** An agent has received the keys of the networks. */
+  /** A node has received new keys of the networks. */
   default void keysReceived(String nodeId, List<EncryptionKey> keys) {}
 
   /** A condition that must always hold was violated. */

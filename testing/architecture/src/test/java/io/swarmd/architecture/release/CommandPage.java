@@ -37,11 +37,11 @@ final class CommandPage {
   private static List<String> flags(String section, List<String> sections, String index) {
     List<String> flags = new ArrayList<>();
     rows(section).forEach(flags::addAll);
-    spans("\\[Common flags]", section)
-        .forEach(flag -> flags.addAll(withShorthand(flag, index.substring(index.indexOf(COMMON_FLAGS)))));
+    String common = index.substring(Math.max(0, index.indexOf(COMMON_FLAGS)));
+    spans("\\[Common flags]", section).forEach(flag -> flags.addAll(withShorthand(flag, common)));
     for (String other : sections) {
       spans("Flags as for \\S+\\(#" + command(other).replace(' ', '-') + "\\)", section)
-          .forEach(flag -> flags.addAll(withShorthand(flag, other)));
+          .forEach(flag -> flags.addAll(withShorthand(flag, other + common)));
     }
     return flags;
   }
@@ -52,7 +52,8 @@ final class CommandPage {
 
   /** The names of each flag in a table. */
   private static Stream<List<String>> rows(String table) {
-    return find("(?m)^\\| `((?:-\\w, )?--[\\w-]+)", table).map(cell -> List.of(cell.split(", ", -1)));
+    return find("(?m)^\\| (`-.*?`) \\|", table).flatMap(cell -> find("`((?:-\\w, )?--[\\w-]+)", cell))
+        .map(names -> List.of(names.split(", ", -1)));
   }
 
   /** The code spans of the lines with this beginning. */

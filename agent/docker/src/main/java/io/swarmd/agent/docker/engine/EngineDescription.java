@@ -154,10 +154,4 @@ public final class EngineDescription {
       default -> capability;
     };
   }
-
-  /** @deprecated does not read the free space of the Engine's disk */
-  @Deprecated
-  public static NodeDescription of(Engine engine) {
-    return describe(engine, engine.ask(client -> client.infoCmd().exec()));
-  }
 }

@@ -30,13 +30,7 @@ public record PullFailure(PullFailureKind kind, String text) {
   static PullFailure of(int status, String message) {
     PullFailureKind kind = PullFailureKind.of(status, message);
     String cause = cause(message.replaceAll("[\\s\\p{Cc}]+", " ").strip());
-    String text = cause.isEmpty() ? "the Engine gave no reason" : truncate(cause);
-    // Older managers read only the text, so it gets back the code that the Engine has dropped.
-    return new PullFailure(kind, PullFailureKind.ofLegacyText(text) == kind ? text : switch (kind) {
-      case LIMIT -> "toomanyrequests: " + text;
-      case DENIED -> "denied: " + text;
-      case OTHER -> text;
-    });
+    return new PullFailure(kind, cause.isEmpty() ? "the Engine gave no reason" : truncate(cause));
   }
 
   private static String cause(String message) {

@@ -67,8 +67,7 @@ final class VolumeUploads {
     if (!BackupLabels.isDump(plan)) {
       files(call);
     }
-    // Under a leader before 0.5, nothing would remove the pre-upload.
-    if (BackupLabels.stopsTasks(plan) && !call.getSwarmId().isEmpty()) {
+    if (BackupLabels.stopsTasks(plan)) {
       preUpload(call, restic);
     } else {
       restic.awaitUnlocked();

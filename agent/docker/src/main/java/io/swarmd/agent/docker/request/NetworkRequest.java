@@ -152,12 +152,4 @@ public record NetworkRequest(
     }
     return endpoint;
   }
-
-  /** @deprecated use the constructor with all components */
-  @Deprecated
-  public NetworkRequest(String id, String name, boolean predefined, String driver, Map<String, String> driverOptions,
-      IPAMOptions ipam, boolean internal, boolean ipv6Enabled, Optional<String> ipv4, Optional<String> ipv6,
-      List<String> aliases) {
-    this(id, name, predefined, "", driver, driverOptions, ipam, internal, ipv6Enabled, ipv4, ipv6, aliases, Map.of());
-  }
 }

@@ -284,24 +284,4 @@ public record TaskContainer(
       }
     }
   }
-
-  /** @deprecated assumes that the node supports no networks that span nodes: use {@link #of(Task, boolean)} */
-  @Deprecated
-  public static TaskContainer of(Task task) {
-    return of(task, false);
-  }
-
-  /** @deprecated leaves out the driver options of the endpoint, which the library does not support: use {@link #request} */
-  @Deprecated
-  public CreateContainerCmd fill(CreateContainerCmd request, List<Mount> fileMounts) {
-    filled(request.withName(name), fileMounts, VolumeMounts.NONE);
-    networks.stream().findFirst().ifPresent(network -> {
-      if (!network.aliases().isEmpty()) {
-        request.withAliases(network.aliases());
-      }
-      network.ipv4().ifPresent(request::withIpv4Address);
-      network.ipv6().ifPresent(request::withIpv6Address);
-    });
-    return request;
-  }
 }

@@ -24,10 +24,10 @@ class PullFailureTest {
       "404 | failed to resolve reference \"docker.io/library/nginx:nope\": docker.io/library/nginx:nope: not found"
           + " | DENIED | docker.io/library/nginx:nope: not found",
       "500 | toomanyrequests: " + HUB_LIMIT + " | LIMIT | toomanyrequests: " + HUB_LIMIT,
-      "500 | error from registry: " + HUB_LIMIT + " | LIMIT | toomanyrequests: " + HUB_LIMIT,
-      "200 | error from registry: " + ECR_EXPIRY + " | DENIED | denied: " + ECR_EXPIRY,
-      "403 | error from registry: ask your administrator | DENIED | denied: ask your administrator",
-      "429 | slow down | LIMIT | toomanyrequests: slow down",
+      "500 | error from registry: " + HUB_LIMIT + " | LIMIT | " + HUB_LIMIT,
+      "200 | error from registry: " + ECR_EXPIRY + " | DENIED | " + ECR_EXPIRY,
+      "403 | error from registry: ask your administrator | DENIED | ask your administrator",
+      "429 | slow down | LIMIT | slow down",
       "500 | Head \"https://r.example/v2/a/manifests/1\": unauthorized: wrong password"
           + " | DENIED | r.example: unauthorized: wrong password",
       "500 | Head \"https://r.example/v2/forbidden/manifests/1\": EOF | OTHER | r.example: EOF",
