@@ -4,6 +4,7 @@ import static io.swarmd.testtools.Waits.WAIT_TIMEOUT_SECONDS;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.raftstore.state.FileTrees;
 import io.swarmd.raftstore.transport.ScriptedFollower;
 import io.swarmd.store.group.ManagerGroup.Member;
 import java.nio.file.Files;
@@ -29,8 +30,10 @@ class AppenderTest {
     return new Member(0xa1, "node1", follower.address(), false, true);
   }
 
+  /** Reads only names: a walk would fail on the temporary files of a snapshot that is being taken. */
   private static long snapshotIndex(TestNode node) throws Exception {
-    try (Stream<Path> files = Files.walk(node.directory.resolve("log"))) {
+    Path group = FileTrees.children(node.directory.resolve("log")).stream().filter(Files::isDirectory).findFirst().orElseThrow();
+    try (Stream<Path> files = Files.list(group.resolve("sm"))) {
       return files.map(file -> file.getFileName().toString()).filter(name -> name.matches("\\d+_\\d+"))
           .mapToLong(name -> Long.parseLong(name.substring(name.indexOf('_') + 1))).max().orElse(-1);
     }
