@@ -22,7 +22,8 @@ public final class Words implements Values.Located {
   private final Optional<String> refusal;
   private final boolean anyCase;
 
-  private Words(Map<EnumValueDescriptor, String> words, EnumValueDescriptor whenEmpty, Optional<String> refusal, boolean anyCase) {
+  private Words(Map<EnumValueDescriptor, String> words, EnumValueDescriptor whenEmpty, Optional<String> refusal,
+      boolean anyCase) {
     this.words = words;
     this.whenEmpty = whenEmpty;
     this.refusal = refusal;

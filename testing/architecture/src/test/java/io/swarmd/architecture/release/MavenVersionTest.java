@@ -36,6 +36,7 @@ class MavenVersionTest {
   }
 
   private static List<String> all(String pattern, String file) throws IOException {
-    return Pattern.compile(pattern).matcher(Files.readString(Checkout.file(file))).results().map(found -> found.group(1)).toList();
+    return Pattern.compile(pattern).matcher(Files.readString(Checkout.file(file))).results().map(found -> found.group(1))
+        .toList();
   }
 }
