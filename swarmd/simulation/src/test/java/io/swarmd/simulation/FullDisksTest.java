@@ -19,7 +19,6 @@ import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.image.PruneRecord;
 import io.swarmd.model.node.DiskLabels;
 import io.swarmd.model.node.NetworkCarrier;
-import io.swarmd.model.release.Release;
 import io.swarmd.simulation.cluster.CheckedCluster;
 import io.swarmd.simulation.cluster.SimulatedManager;
 import io.swarmd.simulation.cluster.SimulatedWorker;
@@ -46,8 +45,7 @@ class FullDisksTest {
     cluster.network().conditions(Conditions.GOOD);
     for (SimulatedWorker worker : cluster.workers()) {
       worker.machine().behavior(TaskBehavior.CALM);
-      NodeDescription.Builder machine = worker.machine().describe().join().toBuilder().setCanManage(true)
-          .setRelease(Release.CURRENT.number());
+      NodeDescription.Builder machine = worker.machine().describe().join().toBuilder().setCanManage(true);
       machine.getEngineBuilder().putLabels(NetworkCarrier.EXECUTOR_LABEL, "simulated");
       worker.changeHardware(machine.build());
     }
