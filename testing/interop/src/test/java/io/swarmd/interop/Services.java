@@ -8,7 +8,7 @@ import java.util.List;
 final class Services {
 
   /** A shell line that ends on SIGTERM. A plain {@code sleep} in a container would have to be killed. */
-  static final String WAITING = "trap 'exit 0' TERM; while :; do sleep 0.1; done";
+  static final String WAITING = "trap 'exit 0' TERM; while :; do sleep 1000 & wait; done";
 
   private Services() {}
 

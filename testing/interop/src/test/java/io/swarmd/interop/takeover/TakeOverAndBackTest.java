@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("on-change")
 class TakeOverAndBackTest {
 
-  private static final String WAITING = "trap 'exit 0' TERM; while :; do sleep 0.1; done";
+  private static final String WAITING = "trap 'exit 0' TERM; while :; do sleep 1000 & wait; done";
 
   @BeforeEach
   void enginesCanRun() {
