@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Upgrades {@link FakeServers} that run the global service "agent". */
@@ -47,6 +49,7 @@ class ClusterUpgradeTest {
 
   /** In the order of their upgrade. */
   private static final List<String> NODES = List.of("m1", "m2", "m3");
+  private static final String WORKER = "w1";
   private static final String OLD = Release.PREVIOUS + ".1";
   private static final String NEW = Release.CURRENT + ".1";
 
@@ -57,6 +60,8 @@ class ClusterUpgradeTest {
   private FakeServers servers;
   private Path deb;
   private int backups;
+  /** Empty while the swarm has no worker. */
+  private Optional<NodeStatus.State> worker = Optional.empty();
   /** The agent crashes there once the node has this version. */
   private String brokenNode = "";
   private String brokenVersion = NEW;
@@ -82,7 +87,7 @@ class ClusterUpgradeTest {
 
   @BeforeEach
   void threeManagers() throws IOException {
-    servers = new FakeServers(directory, NODES, OLD);
+    servers = new FakeServers(directory, Stream.concat(NODES.stream(), Stream.of(WORKER)).toList(), OLD);
     deb = servers.newPackage(NEW);
     Cluster.Builder cluster = Cluster.newBuilder().setId("cluster");
     cluster.getRootCaBuilder().getJoinTokensBuilder().setWorker("token");
@@ -91,7 +96,6 @@ class ClusterUpgradeTest {
     agent.getSpecBuilder().getAnnotationsBuilder().setName("agent");
     agent.getSpecBuilder().getGlobalBuilder();
     line.control.services.add(agent.build());
-    line.control.globalTasks = NODES.size();
     line.control.onListNodes = this::report;
     line.control.onListTasks = this::report;
   }
@@ -105,15 +109,24 @@ class ClusterUpgradeTest {
     line.control.nodes.clear();
     line.control.tasks.clear();
     for (String name : NODES) {
-      Node.Builder node = Node.newBuilder().setId(name);
+      Node.Builder node = node(name, NodeStatus.State.READY);
       node.getSpecBuilder().setDesiredRole(NodeRole.MANAGER);
-      node.getStatusBuilder().setState(NodeStatus.State.READY);
       node.getManagerStatusBuilder().setLeader(name.equals("m3")).setReachability(RaftMemberStatus.Reachability.REACHABLE);
-      node.getDescriptionBuilder().setHostname(name).setCanManage(true).setRelease(Release.PREVIOUS.number())
-          .setVersion(servers.version(name));
       line.control.nodes.add(node.build());
-      line.control.tasks.addAll(tasksOn(name));
     }
+    worker.ifPresent(state -> line.control.nodes.add(node(WORKER, state).build()));
+    List<Node> ready = line.control.nodes.stream().filter(node -> node.getStatus().getState() == NodeStatus.State.READY).toList();
+    ready.forEach(node -> line.control.tasks.addAll(tasksOn(node.getId())));
+    line.control.globalTasks = ready.size();
+  }
+
+  private Node.Builder node(String name, NodeStatus.State state) {
+    String version = servers.version(name);
+    Node.Builder node = Node.newBuilder().setId(name);
+    node.getStatusBuilder().setState(state);
+    node.getDescriptionBuilder().setHostname(name).setCanManage(true).setVersion(version)
+        .setRelease(Integer.parseInt(version.split("\\.", -1)[1]));
+    return node;
   }
 
   /** A crashed task is replaced at once, so the service never lacks one. */
@@ -180,6 +193,103 @@ class ClusterUpgradeTest {
     brokenNode = "";
     assertFinishes();
     assertThat(backups).isOne();
+  }
+
+  private void assertRefusedUnchanged(String advice) throws IOException {
+    List<String> before = NODES.stream().map(servers::version).toList();
+    assertThat(upgrade()).isEqualTo(255);
+    assertThat(line.err).contains(advice).endsWith("Nothing was changed.\n").doesNotContain("inspecting");
+    assertThat(NODES).map(servers::version).isEqualTo(before);
+    assertThat(backups).isZero();
+  }
+
+  @Test
+  void aSwarmOfTheFifthReleaseIsRefused() throws IOException {
+    for (String name : NODES) {
+      servers.install(name, "0.5.1");
+    }
+    assertRefusedUnchanged("cannot go from 0.5 to " + Release.CURRENT + ": upgrade to 0.7 first");
+  }
+
+  @Test
+  void theOldestManagerDecidesAlsoForALaterPackage() throws IOException {
+    servers.install("m1", NEW);
+    servers.install("m3", NEW);
+    Release next = new Release(Release.CURRENT.number() + 1);
+    deb = servers.newPackage(next + ".1");
+    assertRefusedUnchanged("manager m2: a rolling upgrade cannot go from " + Release.PREVIOUS + " to " + next + ": upgrade to "
+        + Release.CURRENT + " first");
+
+    servers.install("m2", NEW);
+    assertFinishes();
+    assertThat(NODES).map(servers::version).containsOnly(next + ".1");
+  }
+
+  @Test
+  void aPackageWithAnUnknownKindOfVersionIsRefused() throws IOException {
+    deb = servers.newPackage("1.0.0");
+    assertThat(upgrade()).isEqualTo(255);
+    assertThat(line.err).contains("use the swarmctl that came with it");
+    assertThat(upgraded()).isEmpty();
+  }
+
+  private void assertSkipsTheWorker(String reason) throws IOException {
+    String version = servers.version(WORKER);
+    assertFinishes();
+    assertThat(line.err).containsSubsequence("skipping w1 (" + version + "): ", reason);
+    assertThat(line.out).contains("Skipped: w1").doesNotContain("All nodes");
+    assertThat(servers.version(WORKER)).isEqualTo(version);
+    Files.delete(directory.resolve("pre.backup"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DOWN, off, No route to host", "READY, off, No route to host", "DOWN, on, it is down"})
+  void anAbsentWorkerIsLeftForALaterRun(NodeStatus.State state, String power, String reason) throws IOException {
+    worker = Optional.of(state);
+    Path away = Files.createFile(servers.file(WORKER, power));
+    assertSkipsTheWorker(reason);
+    assertThat(upgrade(WORKER)).as("it was asked for").isEqualTo(255);
+
+    Files.delete(away);
+    worker = Optional.of(NodeStatus.State.READY);
+    assertFinishes();
+    assertThat(servers.version(WORKER)).isEqualTo(NEW);
+  }
+
+  @Test
+  void aWorkerThatIsTooOldFollowsStepByStep() throws IOException {
+    worker = Optional.of(NodeStatus.State.READY);
+    servers.install(WORKER, "0.5.1");
+    assertSkipsTheWorker("upgrade to 0.7 first");
+
+    deb = servers.newPackage("0.7.1");
+    assertFinishes(WORKER);
+    assertThat(servers.version(WORKER)).isEqualTo("0.7.1");
+  }
+
+  @Test
+  void aRepetitionDoesNotWaitForTheTaskOfAWorkerThatIsOffNow() throws IOException {
+    worker = Optional.of(NodeStatus.State.READY);
+    brokenNode = "m1";
+    assertStopsAt("m1");
+
+    brokenNode = "";
+    worker = Optional.of(NodeStatus.State.DOWN);
+    Files.createFile(servers.file(WORKER, "off"));
+    assertSkipsTheWorker("No route to host");
+    assertThat(backups).isOne();
+  }
+
+  @Test
+  void aWorkerThatTheUpgradeHasTakenDownIsNotSkipped() throws IOException {
+    worker = Optional.of(NodeStatus.State.READY);
+    brokenNode = WORKER;
+    assertThat(upgrade()).isEqualTo(255);
+
+    worker = Optional.of(NodeStatus.State.DOWN);
+    assertThat(upgrade()).isEqualTo(255);
+    assertThat(line.err).contains("root@w1: timed out: the node is not ready");
+    assertThat(upgraded()).containsExactly("m1", "m2");
   }
 
   @Test

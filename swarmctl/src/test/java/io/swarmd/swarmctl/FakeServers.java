@@ -25,6 +25,7 @@ final class FakeServers {
   private static final String SSH = """
       #!/bin/bash
       export PATH=/usr/bin:/bin server=${0%/*}/${*: -2:1}
+      [ ! -e "$server/off" ] || { echo 'No route to host' >&2; exit 255; }
       exec bash -s < <(
         exec 2> /dev/null
         echo 'id() { echo 0; }'
@@ -72,6 +73,10 @@ final class FakeServers {
     } catch (IOException unreadable) {
       throw new UncheckedIOException(unreadable);
     }
+  }
+
+  void install(String server, String version) throws IOException {
+    Files.writeString(file(server, "version"), version);
   }
 
   Path newPackage(String version) throws IOException {

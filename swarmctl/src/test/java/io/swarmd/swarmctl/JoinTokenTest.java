@@ -34,9 +34,13 @@ class JoinTokenTest {
   @Test
   void joinCommandIsShown() {
     assertThat(line.shows("cluster", "join-token", "worker")).isEqualTo("""
-        To add a worker to this swarm, run on its machine:
+        To add a worker to this swarm, save this token on its machine, in a file that only root can read:
 
-            swarmd --join-addr 10.0.0.2:2377 --join-token SWMTKN-1-w
+            SWMTKN-1-w
+
+        Then run there:
+
+            swarmd --join-addr 10.0.0.2:2377 --join-token-file FILE
 
         or, to join with a Docker Engine:
 
@@ -44,9 +48,13 @@ class JoinTokenTest {
 
         """);
     assertThat(line.shows("cluster", "join-token", "manager")).isEqualTo("""
-        To add a manager to this swarm, run on its machine:
+        To add a manager to this swarm, save this token on its machine, in a file that only root can read:
 
-            swarmd --join-addr 10.0.0.2:2377 --join-token SWMTKN-1-m
+            SWMTKN-1-m
+
+        Then run there:
+
+            swarmd --join-addr 10.0.0.2:2377 --join-token-file FILE
 
         """);
   }

@@ -201,9 +201,14 @@ public final class ClusterCommands {
         return;
       }
       String manager = address(in);
-      in.out().println("To add a " + role + " to this swarm, run on its machine:");
+      // As an argument, the token would stay in the shell's history, and in the arguments of a parent process such as sudo.
+      in.out().println("To add a " + role + " to this swarm, save this token on its machine, in a file that only root can read:");
       in.out().println();
-      in.out().println("    swarmd --join-addr " + manager + " --join-token " + token);
+      in.out().println("    " + token);
+      in.out().println();
+      in.out().println("Then run there:");
+      in.out().println();
+      in.out().println("    swarmd --join-addr " + manager + " --join-token-file FILE");
       in.out().println();
       if (role.equals(WORKER)) { // a Docker Engine can only be a worker here
         in.out().println("or, to join with a Docker Engine:");

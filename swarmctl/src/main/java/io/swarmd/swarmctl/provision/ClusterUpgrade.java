@@ -14,7 +14,9 @@ import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +31,8 @@ public final class ClusterUpgrade {
   private final Invocation in;
   private final Maintenance maintenance;
   private final Map<String, ServerPackage> packageByNode = new HashMap<>();
+  /** The workers that are left for a later run, with the reasons. */
+  private final Map<Node, String> skipped = new LinkedHashMap<>();
 
   private ClusterUpgrade(Invocation in, Maintenance maintenance) {
     this.in = in;
@@ -64,8 +68,7 @@ public final class ClusterUpgrade {
   }
 
   private void run(List<ServerPackage> packages) {
-    List<Node> nodes = maintenance.nodes();
-    maintenance.inspect(nodes, _ -> false);
+    List<Node> nodes = inspect(maintenance.nodes(), packages);
     plan(nodes, packages);
     print(nodes);
     Optional<String> earlierBackup = earlierBackup(nodes);
@@ -88,7 +91,45 @@ public final class ClusterUpgrade {
     }
     in.out().flush();
     upgradeAll(nodes, backup);
-    in.out().println(in.arguments().isEmpty() ? "All nodes are up to date." : "The named nodes are up to date.");
+    conclude();
+  }
+
+  /** Refuses a larger step of the managers, and logs in to the nodes. Returns those that are not skipped. */
+  private List<Node> inspect(List<Node> nodes, List<ServerPackage> packages) {
+    Optional<Release> target = packages.stream().map(ServerPackage::release).max(Comparator.naturalOrder());
+    target.flatMap(maintenance.rules()::largerStep).ifPresent(advice -> {
+      throw new CommandException(advice + "\n" + Problems.UNCHANGED);
+    });
+    maintenance.inspect(nodes.stream().filter(Node::hasManagerStatus).toList(), _ -> false);
+    for (Node node : nodes) {
+      if (!node.hasManagerStatus()) {
+        inspectWorker(node, target).ifPresent(reason -> skipped.put(node, reason));
+      }
+    }
+    return nodes.stream().filter(node -> !skipped.containsKey(node)).toList();
+  }
+
+  /** Returns why it is skipped. One that is down because its upgrade was interrupted is not. */
+  private Optional<String> inspectWorker(Node worker, Optional<Release> target) {
+    Optional<String> obstacle = target.flatMap(release -> RestartRules.largerStep(worker, release))
+        .or(() -> maintenance.tryToInspect(worker));
+    if (obstacle.isPresent() || SwarmFacts.isReady(worker) || isHalfInstalled(worker) || hasNotedServices(worker)) {
+      return obstacle;
+    }
+    return Optional.of("it is down: see 'journalctl -u swarmd' there");
+  }
+
+  private void conclude() {
+    if (skipped.isEmpty()) {
+      in.out().println(in.arguments().isEmpty() ? "All nodes are up to date." : "The named nodes are up to date.");
+      return;
+    }
+    List<String> names = skipped.keySet().stream().map(NodeName::of).toList();
+    String rest = "Skipped: " + String.join(", ", names) + ". Later, run: swarmctl cluster upgrade " + String.join(" ", names);
+    if (!in.arguments().isEmpty()) {
+      throw new CommandException("not all named nodes were upgraded\n" + rest);
+    }
+    in.out().println("The other nodes are up to date. " + rest);
   }
 
   /** An interrupted command has not seen its last node work, or has left it half installed. That node comes before the rest. */
@@ -167,6 +208,8 @@ public final class ClusterUpgrade {
         Release.versionOf(node.getDescription()),
         isPending(node) ? "install " + packageByNode.get(node.getId()).path().getFileName() : "none"));
     table.text(in.terminalWidth()).stream().flatMap(String::lines).forEach(in.out()::println);
+    in.out().flush();
+    skipped.forEach((worker, reason) -> in.warn(List.of("skipping " + Release.nameWithVersion(worker) + ": " + reason)));
   }
 
   private List<String> warnings(List<Node> nodes, boolean writesBackup) {

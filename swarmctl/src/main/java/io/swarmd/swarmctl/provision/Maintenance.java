@@ -92,7 +92,7 @@ final class Maintenance implements AutoCloseable {
    * @param isRebooting whether to wait for the machine
    */
   void inspect(List<Node> nodes, Predicate<Node> isRebooting) {
-    KnownSwarm known = SwarmContext.inUse(in).map(SwarmContext::known).orElse(KnownSwarm.NONE);
+    KnownSwarm known = knownSwarm();
     Set<SshTarget> targets = new LinkedHashSet<>();
     for (Node node : nodes) {
       known.address(node.getId()).map(DockerHost::sshTarget).ifPresent(target -> {
@@ -110,10 +110,37 @@ final class Maintenance implements AutoCloseable {
     machines.inspect(List.copyOf(targets)).forEach(facts -> byNode.put(facts.nodeId(), facts));
     List<String> unknown = nodes.stream().filter(node -> !byNode.containsKey(node.getId())).map(NodeName::of).toList();
     if (!unknown.isEmpty()) {
-      throw new CommandException("no ssh address is known for " + String.join(", ", unknown) + ": first run 'swarmctl cluster "
-          + "create" + SwarmContext.inUse(in).map(context -> " --name " + context.name()).orElse("") + " USER@HOST...' with the "
-          + "swarm's machines, which only saves them in the context\n" + Problems.UNCHANGED);
+      throw new CommandException(unknownAddress(String.join(", ", unknown)) + "\n" + Problems.UNCHANGED);
     }
+  }
+
+  /** Logs in to one more node, which the command can do without. Returns why that has failed. */
+  Optional<String> tryToInspect(Node node) {
+    Optional<SshTarget> target = knownSwarm().address(node.getId()).map(DockerHost::sshTarget);
+    if (target.isEmpty()) {
+      return byNode.containsKey(node.getId()) ? Optional.empty() : Optional.of(unknownAddress("it"));
+    }
+    try {
+      machines.report(target.get(), "inspecting");
+      MachineFacts machine = machines.logIn(target.get());
+      if (!machine.nodeId().equals(node.getId())) {
+        return Optional.of(machine.name() + " is no longer this node");
+      }
+      byNode.put(node.getId(), machine);
+      return Optional.empty();
+    } catch (CommandException unreachable) {
+      return Optional.of(unreachable.getMessage());
+    }
+  }
+
+  private KnownSwarm knownSwarm() {
+    return SwarmContext.inUse(in).map(SwarmContext::known).orElse(KnownSwarm.NONE);
+  }
+
+  private String unknownAddress(String nodes) {
+    return "no ssh address is known for " + nodes + ": first run 'swarmctl cluster create"
+        + SwarmContext.inUse(in).map(context -> " --name " + context.name()).orElse("")
+        + " USER@HOST...' with the swarm's machines, which only saves them in the context";
   }
 
   MachineFacts facts(Node node) {
@@ -225,7 +252,7 @@ final class Maintenance implements AutoCloseable {
     Map<String, Long> expected = new HashMap<>(before);
     ignoredServices.forEach(expected::remove);
     awaited.putAll(expected);
-    ServiceRecovery recovery = new ServiceRecovery(expected, in.nanos());
+    ServiceRecovery recovery = new ServiceRecovery(expected, rules().absentWorkers(node.getId()), in.nanos());
     Set<String> reported = new HashSet<>();
     await(timeout.plus(ServiceRecovery.STABLE_PERIOD), POLL_INTERVAL, () -> {
       recovery.observe(RunningServices.read(in), in.nanos()).stream().filter(reported::add)

@@ -4,6 +4,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.RaftMemberStatus;
 import io.swarmd.model.node.Evacuations;
 import io.swarmd.model.node.NodeName;
+import io.swarmd.model.release.Release;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -19,6 +20,23 @@ record RestartRules(SwarmFacts swarm) {
     return swarm.nodes().stream().filter(node -> nodeIds.contains(node.getId()))
         .sorted(Comparator.comparing(SwarmFacts::isReady).thenComparing(node -> node.getManagerStatus().getLeader())
             .thenComparing(node -> !node.hasManagerStatus()).thenComparing(node -> NodeName.of(node))).toList();
+  }
+
+  /** How many other workers are down. */
+  long absentWorkers(String nodeId) {
+    return swarm.nodes().stream()
+        .filter(node -> !node.getId().equals(nodeId) && !node.hasManagerStatus() && !SwarmFacts.isReady(node)).count();
+  }
+
+  /** Why the managers cannot be upgraded to the release one at a time. */
+  Optional<String> largerStep(Release target) {
+    return voters().stream().filter(node -> Release.of(node.getDescription()).isPresent())
+        .min(Comparator.comparing(node -> Release.of(node.getDescription()).orElseThrow()))
+        .flatMap(oldest -> largerStep(oldest, target).map(advice -> "manager " + NodeName.of(oldest) + ": " + advice));
+  }
+
+  static Optional<String> largerStep(Node node, Release target) {
+    return Release.of(node.getDescription()).flatMap(running -> running.largerStepAdvice(target));
   }
 
   /** A demoted manager votes until it has left the Raft group. */

@@ -94,11 +94,16 @@ record RunningServices(Map<String, Count> byName) {
         .collect(Collectors.toMap(Map.Entry::getKey, service -> service.getValue().desired));
   }
 
-  /** A global service desires no task on a node that is away, so only its earlier count tells. */
-  List<String> worseThan(Map<String, Long> before) {
+  /**
+   * A global service desires no task on a node that is away, so only its earlier count tells.
+   *
+   * @param absentWorkers how many nodes of that count may have been switched off since
+   */
+  List<String> worseThan(Map<String, Long> before, long absentWorkers) {
     return byName.keySet().stream().filter(name -> {
       Count now = byName.get(name);
-      return now.running < before.getOrDefault(name, 0L) && (now.isGlobal || now.running < now.desired);
+      long lost = before.getOrDefault(name, 0L) - now.running;
+      return lost > 0 && (now.running < now.desired || (now.isGlobal && lost > absentWorkers));
     }).toList();
   }
 }

@@ -37,6 +37,14 @@ record ServerPackage(Path path, String version, String architecture, long bytes,
     return VERSIONS.compare(version, Release.PREVIOUS.toString()) >= 0;
   }
 
+  /** It may be later than this program. */
+  Release release() {
+    long[] numbers = numbers(version);
+    Planner.require(numbers[0] == 0 && numbers[1] <= Integer.MAX_VALUE,
+        path + " has a version that this swarmctl does not know: use the swarmctl that came with it");
+    return new Release((int) numbers[1]);
+  }
+
   /** The file, or the directory's newest package for each architecture. */
   static List<ServerPackage> at(Path path) {
     if (!Files.exists(path)) {

@@ -13,20 +13,22 @@ final class ServiceRecovery {
   static final Duration STABLE_PERIOD = FailureSeries.MIN_RECOVERY;
 
   private final Map<String, Long> expected;
+  private final long absentWorkers;
   private RunningServices previous = new RunningServices(Map.of());
   private List<String> lastAffected;
   private long stableSinceNanos;
 
   /** @param expected the task counts by service */
-  ServiceRecovery(Map<String, Long> expected, long nowNanos) {
+  ServiceRecovery(Map<String, Long> expected, long absentWorkers, long nowNanos) {
     this.expected = expected;
+    this.absentWorkers = absentWorkers;
     this.lastAffected = expected.keySet().stream().sorted().toList();
     this.stableSinceNanos = nowNanos;
   }
 
   /** Returns the services that lack tasks or have just crashed. */
   List<String> observe(RunningServices now, long nowNanos) {
-    List<String> affected = Stream.concat(now.worseThan(expected).stream(),
+    List<String> affected = Stream.concat(now.worseThan(expected, absentWorkers).stream(),
         now.crashedSince(previous).stream().filter(expected::containsKey)).distinct().toList();
     previous = now;
     if (!affected.isEmpty()) {

@@ -89,7 +89,8 @@ class MaintenanceRulesTest {
         "scaled", count(3, 3, false), "global", count(3, 3, true)));
     RunningServices now = new RunningServices(Map.of("lost", count(1, 2, false), "broken", count(0, 2, false),
         "scaled", count(1, 1, false), "global", count(2, 2, true), "new", count(0, 1, false)));
-    assertThat(now.worseThan(before.complete())).containsExactlyInAnyOrder("lost", "global");
+    assertThat(now.worseThan(before.complete(), 0)).containsExactlyInAnyOrder("lost", "global");
+    assertThat(now.worseThan(before.complete(), 1)).as("a worker is off").containsExactly("lost");
   }
 
   @Test
