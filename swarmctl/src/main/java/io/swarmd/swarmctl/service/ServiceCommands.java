@@ -191,6 +191,7 @@ public final class ServiceCommands {
 
     private static void run(Invocation in) {
       ServiceSpec spec = in.arguments().isEmpty() ? likeTheOriginal(in) : likeDocker(in);
+      PortRanges.requireSupport(in, ServiceSpec.getDefaultInstance(), spec);
       CreateServiceResponse answer = in.control().createService(
           CreateServiceRequest.newBuilder().setSpec(spec).setCheckCluster(true).build());
       Service service = answer.getService();
@@ -344,6 +345,7 @@ public final class ServiceCommands {
     }
 
     private static UpdateServiceRequest.Builder request(Invocation in, Service stored, ServiceSpec spec) {
+      PortRanges.requireSupport(in, stored.getSpec(), spec);
       UpdateServiceRequest.Builder request = UpdateServiceRequest.newBuilder().setServiceId(stored.getId())
           .setServiceVersion(stored.getMeta().getVersion()).setSpec(spec);
       boolean changesMounts = !new ServiceMounts(spec).all().equals(new ServiceMounts(stored.getSpec()).all());

@@ -12,6 +12,7 @@ import io.swarmd.model.history.SpecDifference;
 import io.swarmd.model.stack.RevisionText;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
+import io.swarmd.swarmctl.command.CurrentManagers;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Output;
@@ -94,8 +95,10 @@ final class RevisionCommands {
     String stack = in.argument();
     RollBackStackRequest request = RollBackStackRequest.newBuilder().setStack(stack).setOptions(RevisionProgress.options(in))
         .setRevision(in.given(TO.name()) ? number(in.text(TO.name())) : 0).build();
+    CurrentManagers managers = CurrentManagers.query(in);
     // Fails at once if no manager is there.
     List<Service> services = StackCommands.servicesOrFail(in, stack);
+    managers.requireFor("a stack rollback");
     ApplyStackResponse response =
         RevisionProgress.retry(in, stack, () -> in.stacks().withDeadlineAfter(StackSubmission.TIMEOUT).rollBackStack(request));
     StackRevision plan = response.getRevision();

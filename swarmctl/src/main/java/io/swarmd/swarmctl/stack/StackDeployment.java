@@ -8,7 +8,6 @@ import io.swarmd.api.v1.DeployStackRequest;
 import io.swarmd.api.v1.DeployStackResponse;
 import io.swarmd.api.v1.PlanMountsRequest;
 import io.swarmd.compose.project.Project;
-import io.swarmd.model.release.UnfinishedUpgrade;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
@@ -79,11 +78,8 @@ final class StackDeployment {
     }
   }
 
-  /** A manager of the previous release would leave existing stacks unverified, and skip the checks that this one has added. */
   private void requireCurrentManagers() {
-    UnfinishedUpgrade.refusal("a stack deploy", stored.managers()).ifPresent(refusal -> {
-      throw new CommandException(refusal);
-    });
+    stored.managers().requireFor("a stack deploy");
     if (stored.hasDockerManager()) {
       throw new CommandException("this manager is a Docker Engine, which cannot verify a deploy or pin its volumes: use "
           + "'docker stack deploy'");

@@ -9,6 +9,7 @@ import io.swarmd.model.time.WireTime;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.CurrentManagers;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.InterruptNotice;
 import io.swarmd.swarmctl.command.Invocation;
@@ -59,8 +60,12 @@ record StackRestoreCommand(Invocation in, RestoreStackRequest request) {
   }
 
   private void run() {
+    CurrentManagers managers = CurrentManagers.query(in);
     RestoreStackResponse plan = in.stackBackups().planStackRestore(request);
     long revision = in.on(DATA_ONLY.name()) ? 0 : plan.getRevision();
+    if (revision != 0 || isCopy()) {
+      managers.requireFor("a restore of a stack's services");
+    }
     Optional<CopiedStack> copy = isCopy() ? Optional.of(CopiedStack.of(in, request, plan)) : Optional.empty();
     if (revision != 0) {
       in.out().println("services: revision " + revision);

@@ -1,14 +1,11 @@
 package io.swarmd.swarmctl.stack;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Config;
 import io.swarmd.api.ListConfigsRequest;
 import io.swarmd.api.ListNetworksRequest;
 import io.swarmd.api.ListSecretsRequest;
 import io.swarmd.api.Network;
 import io.swarmd.api.Node;
-import io.swarmd.api.NodeRole;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.v1.GetRightsRequest;
@@ -16,6 +13,7 @@ import io.swarmd.api.v1.GetRightsResponse;
 import io.swarmd.compose.project.FileObject;
 import io.swarmd.compose.project.Project;
 import io.swarmd.model.placement.NodeRules;
+import io.swarmd.swarmctl.command.CurrentManagers;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Pending;
 import io.swarmd.swarmctl.command.SwarmdCall;
@@ -33,24 +31,25 @@ final class StoredStack {
 
   private final Map<String, Service> services = new LinkedHashMap<>();
   private final List<Network> networks;
+  private final CurrentManagers managers;
   private final List<Node> nodes;
   private final Optional<GetRightsResponse> rights;
   private final List<String> externalSecrets;
   private final List<String> externalConfigs;
 
   StoredStack(Invocation in, Project project) {
+    managers = CurrentManagers.query(in);
     Pending<List<Network>> allNetworks =
         Pending.start(() -> in.control().listNetworks(ListNetworksRequest.getDefaultInstance()).getNetworksList());
     Pending<List<Secret>> secrets = Pending.start(() -> secrets(in, externalNames(project.secrets())));
     Pending<List<Config>> configs = Pending.start(() -> configs(in, externalNames(project.configs())));
-    Pending<List<Node>> allNodes = Pending.start(() -> visibleNodes(in));
     Pending<Optional<GetRightsResponse>> ownRights =
         Pending.start(() -> SwarmdCall.unlessDocker(() -> in.access().getRights(GetRightsRequest.getDefaultInstance())));
     // The invocation remembers the result.
     Pending.start(in::isOnManager);
     StackCommands.services(in, project.name()).forEach(service -> services.put(name(service), service));
     networks = allNetworks.get();
-    nodes = allNodes.get();
+    nodes = managers.nodes();
     rights = ownRights.get();
     externalSecrets = secrets.get().stream().map(secret -> secret.getSpec().getAnnotations().getName()).toList();
     externalConfigs = configs.get().stream().map(config -> config.getSpec().getAnnotations().getName()).toList();
@@ -70,17 +69,6 @@ final class StoredStack {
     ListConfigsRequest.Builder request = ListConfigsRequest.newBuilder();
     request.getFiltersBuilder().addAllNames(names);
     return names.isEmpty() ? List.of() : in.control().listConfigs(request.build()).getConfigsList();
-  }
-
-  private static List<Node> visibleNodes(Invocation in) {
-    try {
-      return in.listNodes();
-    } catch (StatusRuntimeException failed) {
-      if (failed.getStatus().getCode() != Status.Code.PERMISSION_DENIED) {
-        throw failed;
-      }
-      return List.of();
-    }
   }
 
   static String name(Service service) {
@@ -124,8 +112,8 @@ final class StoredStack {
     return nodes;
   }
 
-  List<Node> managers() {
-    return nodes.stream().filter(node -> node.getRole() == NodeRole.MANAGER).toList();
+  CurrentManagers managers() {
+    return managers;
   }
 
   boolean takesLargeUploads() {

@@ -49,12 +49,16 @@ public final class PortLimits {
     return Optional.of("the service publishes " + count + " " + what + ", and the limit is " + limit + ": " + advice);
   }
 
+  public static boolean needsCurrentRelease(ServiceSpec spec) {
+    return spec.getEndpoint().getPortsCount() > MAX_HOST_PORTS || HostAddresses.hasRanges(spec.getAnnotations());
+  }
+
   /** Returns why nodes of earlier releases cannot publish the spec's ports, with the nodes to upgrade. */
   public static Optional<String> validate(ServiceSpec spec, Collection<Node> nodes) {
-    boolean hasMany = spec.getEndpoint().getPortsCount() > MAX_HOST_PORTS;
-    if (!hasMany && !HostAddresses.hasRanges(spec.getAnnotations())) {
+    if (!needsCurrentRelease(spec)) {
       return Optional.empty();
     }
+    boolean hasMany = spec.getEndpoint().getPortsCount() > MAX_HOST_PORTS;
     String older = nodes.stream().filter(Release::isOutdated)
         .map(Release::nameWithVersion).sorted().collect(Collectors.joining(", "));
     String feature = hasMany ? "more than " + MAX_HOST_PORTS + " published ports" : "ranges in label " + HostAddresses.LABEL;
