@@ -9,6 +9,7 @@ import io.swarmd.agent.usage.KernelFiles;
 import io.swarmd.agent.usage.MemoryCapacity;
 import io.swarmd.api.Task;
 import io.swarmd.model.defaults.SafeDefaults;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
@@ -34,12 +35,13 @@ final class ContainerDefaults {
     engineConfiguresLogging = Optional.empty();
   }
 
-  /** Blocks. Podman cannot rotate logs: at the limit, it would delete all lines. */
+  /** Blocks. */
   void addTo(ObjectNode request, Task task, String image, boolean isPodman) {
     ObjectNode host = request.withObjectProperty("HostConfig");
     SafeDefaults.oomScore(task, this::memoryForContainers).ifPresent(score -> host.put("OomScoreAdj", score));
-    if (!isPodman && !SafeDefaults.configuresLogging(task) && !engineConfiguresLogging(image)) {
-      SafeDefaults.LOG_ROTATION.forEach(host.putObject("LogConfig").put("Type", UNBOUNDED_DRIVER).putObject("Config")::put);
+    if (!SafeDefaults.configuresLogging(task) && !engineConfiguresLogging(image)) {
+      Map<String, String> options = isPodman ? SafeDefaults.PODMAN_LOG_LIMIT : SafeDefaults.LOG_ROTATION;
+      options.forEach(host.putObject("LogConfig").put("Type", UNBOUNDED_DRIVER).putObject("Config")::put);
     }
   }
 

@@ -19,6 +19,8 @@ public final class SafeDefaults {
 
   /** For the driver json-file, which otherwise never deletes a line. */
   public static final Map<String, String> LOG_ROTATION = Map.of("max-size", "20m", "max-file", "5");
+  /** Podman keeps one file, and empties it at the limit. */
+  public static final Map<String, String> PODMAN_LOG_LIMIT = Map.of("max-size", "100m");
 
   private static final int MAX_OOM_SCORE = 1000;
   /** Tasks often crash for the first minute of a deploy, until their database is up. */

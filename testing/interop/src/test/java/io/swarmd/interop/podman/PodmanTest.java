@@ -276,6 +276,18 @@ class PodmanTest {
   }
 
   @Test
+  @Tag("soak")
+  void logFileIsLimitedByDefault() {
+    swarm.create("flood", "perl -e 'print \"x\" x 7999, \"\\n\" for 1..15000'; echo last; " + WAIT, on(FOUND));
+    String container = only("flood").getStatus().getContainer().getContainerId();
+    await("the last line").atMost(Swarm.PATIENCE)
+        .until(() -> swarm.docker("service", "logs", "--raw", "--tail", "1", "flood").contains("last"));
+
+    String file = swarm.podman(FOUND).run("inspect", "--format", "{{.HostConfig.LogConfig.Path}}", container).orFail();
+    assertThat(Long.parseLong(swarm.node(FOUND).machine().run("stat", "-c", "%s", file).orFail())).isLessThan(100L << 20);
+  }
+
+  @Test
   void dockerNamesForLogsAndHostWork() {
     swarm.create("prepared", WAIT, on(FOUND), "--publish", "8088:80", "--host", "machine:host-gateway", "--log-driver",
         "json-file", "--log-opt", "max-size=1m", "--log-opt", "max-file=3");
