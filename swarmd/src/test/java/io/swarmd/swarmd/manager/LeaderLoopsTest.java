@@ -35,7 +35,8 @@ class LeaderLoopsTest {
 
   private void lead() {
     LeaderLoop.all(environment, environment, managers, null, List.of()).stream()
-        .filter(loop -> loop.name().equals("swarm-release")).forEach(loop -> loop.start(store.store(), store.term(), Metrics.NONE));
+        .filter(loop -> loop.name().equals("swarm-release"))
+        .forEach(loop -> loop.start(store.store(), store.term(), Metrics.NONE));
     environment.runDue();
   }
 

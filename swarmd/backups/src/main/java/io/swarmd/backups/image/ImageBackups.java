@@ -171,7 +171,8 @@ public final class ImageBackups extends Reconciler<String> {
   private static ImageBackup begin(ImageBackup backup, Step step, List<Node> candidates, Instant now) {
     Node node = candidates.stream().filter(ImageBackups::isAble).findFirst().orElse(candidates.getFirst());
     ImageBackup.Builder begun = backup.toBuilder().setTriedAt(WireTime.timestamp(now));
-    BackedUpVolumes.inability(node).ifPresentOrElse(begun::setError, () -> begun.getRunBuilder().setId(now.toString()).setStep(step)
+    BackedUpVolumes.inability(node).ifPresentOrElse(begun::setError,
+        () -> begun.getRunBuilder().setId(now.toString()).setStep(step)
         .setNodeId(node.getId()).getPlanBuilder().setTarget(backup.getTarget()));
     return begun.build();
   }

@@ -102,13 +102,15 @@ class StoredFieldsTest {
     Set<String> types = reachableFrom(OBJECTS);
 
     assertThat(today).filteredOn(line -> line.matches("\\S+ = -?\\d+")).map(StoredFieldsTest::nameOf)
-        .filteredOn(value -> types.contains(ownerOf(value)) && knownTypes.contains(ownerOf(value))).isNotEmpty().isSubsetOf(known);
+        .filteredOn(value -> types.contains(ownerOf(value)) && knownTypes.contains(ownerOf(value)))
+        .isNotEmpty().isSubsetOf(known);
   }
 
   /** The log names shared values within statuses and attachments by number, and the gate checks only top-level fields. */
   @Test
   void statusesAndAttachmentsGetNoNewMessages() {
-    assertThat(Stream.of(TaskStatus.getDescriptor(), NetworkAttachment.getDescriptor()).flatMap(type -> type.getFields().stream()))
+    assertThat(Stream.of(TaskStatus.getDescriptor(), NetworkAttachment.getDescriptor())
+        .flatMap(type -> type.getFields().stream()))
         .filteredOn(field -> field.getJavaType() == JavaType.MESSAGE).isNotEmpty().noneMatch(Additions.CURRENT::has);
   }
 
