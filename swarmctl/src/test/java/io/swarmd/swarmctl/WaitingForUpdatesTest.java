@@ -9,8 +9,10 @@ import io.swarmd.api.TaskStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.ServiceVersion;
 import io.swarmd.api.v1.ServiceVersions;
+import io.swarmd.model.history.LastGoodVersion;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.record.InternalResources;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -121,6 +123,9 @@ class WaitingForUpdatesTest {
       version.setNumber(at + 1L).getUpdateBuilder().setState(results[at]);
       version.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage(images.get(at));
     }
+    List<ServiceVersion> all = new ArrayList<>(versions.getFormerList());
+    all.add(versions.getPresent());
+    LastGoodVersion.choose(all).ifPresent(good -> versions.getPresentBuilder().setLastGood(good.getNumber()));
     line.control.resources.add(
         InternalResources.with(ServiceHistory.EXTENSION.getId(), "sid", "history", versions.build(), Optional.empty()));
   }

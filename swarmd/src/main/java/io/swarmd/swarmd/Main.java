@@ -30,6 +30,8 @@ import io.swarmd.swarmd.machine.LazyMBeans;
 import io.swarmd.swarmd.machine.OldGenerationGc;
 import io.swarmd.swarmd.machine.StartUpMemory;
 import io.swarmd.swarmd.node.Node;
+import io.swarmd.swarmd.node.NodeUpgrade;
+import io.swarmd.swarmd.release.LargerStepException;
 import io.swarmd.swarmd.remote.DialStdioCommand;
 import io.swarmd.swarmd.swarmmode.OneTimeFlags;
 import io.swarmd.swarmd.swarmmode.SwarmMode;
@@ -49,7 +51,7 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
-/** Starts the daemon and waits until it ends. Any failure ends it with exit code 1 and one line on stderr. */
+/** Starts the daemon and waits until it ends. Any failure ends it with one line on stderr. */
 public final class Main {
 
   static {
@@ -126,6 +128,9 @@ public final class Main {
       return failed(unreadable.getMessage() + "; 'swarmd --help' lists the flags");
     } catch (InvalidOption | IdentityException unusable) {
       return failed(unusable.getMessage());
+    } catch (LargerStepException refusal) {
+      failed(refusal.getMessage());
+      return LargerStepException.EXIT_CODE;
     }
   }
 
@@ -138,6 +143,8 @@ public final class Main {
     if (options.takeOver.isRequested() && !TakeOver.announce(options, System.out)) {
       return 0;
     }
+    ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(LogLevel.parse(options.logLevel));
+    NodeUpgrade.prepare(options, Instant.now());
     oneTime.begin();
     OldGenerationGc.limit();
     IdleMemory.watch();
@@ -170,14 +177,13 @@ public final class Main {
   }
 
   private static int serve(Options options) {
-    ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(LogLevel.parse(options.logLevel));
     try (WebUiLauncher page = WebUiLauncher.of(options); Node node = Node.start(options)) {
       page.show(node::ownManager, node::managerFailure);
       StartUpMemory.releaseAfter(node.ready());
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stopWhenAsked(node), "stop"));
       return node.awaitEnd().map(Main::failed).orElse(0);
-    } catch (InvalidOption malformed) {
-      throw malformed;
+    } catch (InvalidOption | LargerStepException refused) {
+      throw refused;
     } catch (RuntimeException failure) {
       log.debug("the node does not start", failure);
       return failed(FailureMessage.of(failure));
@@ -186,7 +192,6 @@ public final class Main {
 
   /** Serves the Engine API, through which the node joins and leaves a cluster. */
   private static int serveDocker(Options options, List<String> arguments) {
-    ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(LogLevel.parse(options.logLevel));
     try (WebUiLauncher page = WebUiLauncher.of(options); SwarmMode swarm = SwarmMode.start(arguments, options.stateDirectory);
         EngineApi api = EngineApi.start(options.engineApi.listeners(), RunningProgram.describe(ProgramVersion.TEXT, options),
         swarm, LocalEngine.at(options::engineAddress)
@@ -198,11 +203,11 @@ public final class Main {
         Runtime.getRuntime().halt(0);
       }, "stop");
       Runtime.getRuntime().addShutdownHook(stop);
-      String failure = swarm.awaitFailure();
+      RuntimeException failure = swarm.awaitFailure();
       Runtime.getRuntime().removeShutdownHook(stop);
-      return failed(failure);
-    } catch (InvalidOption malformed) {
-      throw malformed;
+      throw failure;
+    } catch (InvalidOption | LargerStepException refused) {
+      throw refused;
     } catch (IOException | RuntimeException failure) {
       return failed(FailureMessage.of(failure));
     }

@@ -107,6 +107,7 @@ class AuthorizationWalkTest {
       Map.entry("swarmd.v1.AuditReports", Access.MANAGERS),
       Map.entry("swarmd.v1.Waiting", Access.MANAGERS),
       Map.entry("swarmd.v1.Login", Access.MANAGERS),
+      Map.entry("swarmd.v1.ManagerRelease", Access.ANYBODY),
       Map.entry("swarmd.v1.Capacity", Access.MANAGERS),
       Map.entry("swarmd.v1.Stacks", Access.MANAGERS),
       Map.entry("swarmd.v1.Plans", Access.MANAGERS),

@@ -2,6 +2,8 @@ package io.swarmd.swarmd;
 
 import io.grpc.ManagedChannel;
 import io.swarmd.api.ControlGrpc;
+import io.swarmd.api.v1.DescribeReplicaRequest;
+import io.swarmd.api.v1.ReplicaGrpc;
 import io.swarmd.identity.transport.ControlSocket;
 import io.swarmd.testtools.CallDeadline;
 import io.swarmd.testtools.Ports;
@@ -102,6 +104,12 @@ final class Daemon implements AutoCloseable {
 
   ControlGrpc.ControlBlockingStub control() {
     return ControlGrpc.newBlockingStub(channel).withInterceptors(new CallDeadline(CALL_SECONDS));
+  }
+
+  /** The version of its own copy of the state. */
+  long version() {
+    return ReplicaGrpc.newBlockingStub(channel).withInterceptors(new CallDeadline(CALL_SECONDS))
+        .describeReplica(DescribeReplicaRequest.getDefaultInstance()).getVersion();
   }
 
   boolean hasExited() {

@@ -8,6 +8,7 @@ import io.swarmd.swarmd.flags.ConfigurationFile;
 import io.swarmd.swarmd.flags.Options;
 import io.swarmd.swarmd.leave.CleanCommand;
 import io.swarmd.swarmd.leave.LeaveCommand;
+import io.swarmd.swarmd.release.LargerStepException;
 import io.swarmd.testtools.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,6 +81,15 @@ class PackagedFilesTest {
       }
     }
     assertContent(CONFIGURATION, String.join("\n", lines) + "\n");
+  }
+
+  /** A waiting docker command would start the service again through its socket. */
+  @Test
+  void systemdDoesNotRestartADaemonThatRefusedALargerStep() {
+    Path units = FILES.resolve("usr/lib/systemd/system");
+    assertThat(units.resolve("swarmd.service")).content()
+        .contains("\nRestartPreventExitStatus=" + LargerStepException.EXIT_CODE + "\n");
+    assertThat(units.resolve("swarmd.socket")).content().contains("\nFlushPending=yes\n");
   }
 
   @Test

@@ -8,10 +8,17 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.CreateConfigRequest;
+import io.swarmd.api.GetExtensionRequest;
 import io.swarmd.api.ListServicesRequest;
+import io.swarmd.api.ListTasksRequest;
+import io.swarmd.api.TaskState;
 import io.swarmd.identity.lock.LockedException;
 import io.swarmd.model.release.Release;
 import io.swarmd.swarmd.dump.Dump;
+import io.swarmd.swarmd.migration.MigrationRecord;
+import io.swarmd.swarmd.migration.OldSwarm;
+import io.swarmd.swarmd.migration.StoreMigration;
+import io.swarmd.swarmd.node.Node;
 import io.swarmd.testtools.Released;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,12 +26,14 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -78,11 +87,21 @@ class ReleasedDataTest {
     return written.toString(StandardCharsets.UTF_8).lines().toList();
   }
 
-  private void awaitServices(String manager) {
+  /** The global service needs the leader's loops, which start after the migrations. */
+  private void awaitServices(String manager, Node node) {
     await().atMost(WAIT_TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(
         swarm.control(manager).listServices(ListServicesRequest.getDefaultInstance()).getServicesList())
         .extracting(service -> service.getSpec().getAnnotations().getName())
         .containsExactlyInAnyOrder("web", "shown", "local", "once"));
+    assertThat(node.ready()).succeedsWithin(WAIT_TIMEOUT);
+    await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(
+        swarm.control(manager).listTasks(ListTasksRequest.getDefaultInstance()).getTasksList())
+        .filteredOn(task -> task.getNodeId().equals(node.id()) && task.getStatus().getState() == TaskState.RUNNING)
+        .map(task -> task.getServiceAnnotations().getName()).contains("local"));
+    GetExtensionRequest record = GetExtensionRequest.newBuilder().setExtensionId(MigrationRecord.ID).build();
+    await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(
+        swarm.control(manager).getExtension(record).getExtension().getAnnotations().getLabelsMap())
+        .containsOnlyKeys(StoreMigration.ALL.stream().map(StoreMigration::name).toList()));
   }
 
   @ParameterizedTest
@@ -97,8 +116,7 @@ class ReleasedDataTest {
   void lockedManagerStartsWithItsKey(Release release) throws Exception {
     unpack(release, "locked");
     assertThatThrownBy(() -> swarm.start("m1")).isInstanceOf(LockedException.class);
-    swarm.start("m1", unlockFlags().toArray(String[]::new));
-    awaitServices("m1");
+    awaitServices("m1", swarm.start("m1", unlockFlags().toArray(String[]::new)));
     CreateConfigRequest.Builder later = CreateConfigRequest.newBuilder();
     later.getSpecBuilder().setAnnotations(Annotations.newBuilder().setName("later"))
         .setData(ByteString.copyFromUtf8("written by today's program"));
@@ -109,10 +127,19 @@ class ReleasedDataTest {
   @MethodSource("states")
   void backupRestoresCluster(Release release, String name) throws Exception {
     unpack(release, name);
-    swarm.start("restored", "--restore", base.resolve("backup").toString(), "--restore-key", text("restore-key"));
-    awaitServices("restored");
+    awaitServices("restored",
+        swarm.start("restored", "--restore", base.resolve("backup").toString(), "--restore-key", text("restore-key")));
     swarm.stop("restored");
     assertThat(objects("restored")).containsAll(Files.readAllLines(base.resolve("objects")).stream()
         .filter(object -> object.startsWith("{\"type\":\"secret\"") || object.startsWith("{\"type\":\"config\"")).toList());
+  }
+
+  /** A restore and a take-over add a node to the cluster, as a new swarm does, which needs no migration. */
+  @Test
+  void importedStateIsMigrated() throws Exception {
+    OldSwarm old = new OldSwarm(Instant.now());
+    old.importInto(base.resolve("m1"), "127.0.0.1:1");
+    assertThat(swarm.start("m1").ready()).succeedsWithin(WAIT_TIMEOUT);
+    old.assertMigrated(swarm.control("m1"));
   }
 }

@@ -95,9 +95,10 @@ public final class SavedImages {
       for (Path file : files.toList()) {
         try {
           String[] parts = Files.readString(file).split("\n", 2);
-          if (parts.length == 2) { // before 0.7, a full disk left empty files
-            known.put(Blob.ofHex(file.getFileName().toString()), Manifest.parse(parts[0], parts[1]));
+          if (parts.length < 2) {
+            throw new IllegalArgumentException("no media type");
           }
+          known.put(Blob.ofHex(file.getFileName().toString()), Manifest.parse(parts[0], parts[1]));
         } catch (CharacterCodingException | IllegalArgumentException damaged) {
           delete(file); // it is derived from the image again when needed
         }

@@ -20,7 +20,7 @@ record ProcessNetworkSetup(Optional<ProcessNetwork> network) {
   private static final Path HOSTS = Path.of("/etc/hosts");
   private static final String RESOLVER_COPY = "resolv.conf";
 
-  /** Whether the task was started in the machine's network, as by earlier versions of this program. */
+  /** Whether the task was started in the machine's network, as by a daemon that provided no other. */
   static boolean usesMachineNetwork(TaskDirectory directory) {
     return directory.isStarted() && !Files.exists(directory.path().resolve(RESOLVER_COPY));
   }

@@ -197,7 +197,7 @@ class ProcessNetworkSetupTest {
     next.remove().join();
   }
 
-  /** Earlier versions supported only the machine's network. A server that published a port there keeps running. */
+  /** The previous daemon may have provided no networks. A server that published a port there keeps running. */
   @Test
   void aProcessStartedInTheMachinesNetworkStaysThere() throws IOException {
     Task task = networked("t1", "sleep", "60");

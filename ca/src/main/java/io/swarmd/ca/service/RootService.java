@@ -32,6 +32,7 @@ public final class RootService extends CAGrpc.CAImplBase {
       Answers.refuse(call, Answers.STARTING);
       return;
     }
+    // Anybody may call this, also before a new leader has migrated a key out of the field.
     Responses.send(call, GetRootCACertificateResponse.newBuilder()
         .setCertificate(CertificateText.publicPart(cluster.get().getRootCa().getCaCert())).build());
   }

@@ -28,7 +28,7 @@ final class SnapshotFiles {
     }
   }
 
-  /** Replaces hard links by copies. RocksDB creates them, and releases before 0.6 kept them. */
+  /** Replaces hard links by copies. RocksDB creates them for a checkpoint. */
   static void unlink(Path snapshot) throws IOException {
     Path temporary = snapshot.resolveSibling(".copy");
     for (Path file : FileTrees.children(snapshot)) {

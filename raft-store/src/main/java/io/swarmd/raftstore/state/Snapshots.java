@@ -96,11 +96,16 @@ public final class Snapshots implements StateMachineStorage {
   /** Reads all snapshots, and returns one that is damaged or missing. The next snapshot replaces all of those. */
   Optional<Path> findDamaged(Sealer sealer) throws IOException {
     for (Snapshot snapshot : Stream.concat(latest.stream(), all().stream()).distinct().toList()) {
-      if (isIntact(snapshot, sealer)) {
-        SnapshotFiles.unlink(snapshot.directory());
-      }
+      isIntact(snapshot, sealer);
     }
     return damaged.stream().map(Snapshot::directory).findAny();
+  }
+
+  /** Replaces hard links by copies in all snapshots. Needs no key, and can be repeated. */
+  public void replaceLinks() throws IOException {
+    for (Path snapshot : newestFirst()) {
+      SnapshotFiles.unlink(snapshot);
+    }
   }
 
   private boolean isIntact(Snapshot snapshot, Sealer sealer) throws IOException {

@@ -9,7 +9,6 @@ import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
-import io.swarmd.orchestrator.job.Iteration;
 import io.swarmd.orchestrator.rebalance.Rebalancer;
 import io.swarmd.orchestrator.update.UpdateSupervisor;
 import io.swarmd.orchestrator.work.Reason;
@@ -17,7 +16,6 @@ import io.swarmd.orchestrator.work.TaskMaker;
 import io.swarmd.orchestrator.work.Worklist;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.ControlLoop;
-import io.swarmd.store.Index;
 import io.swarmd.store.Interest;
 import io.swarmd.store.Outcome;
 import io.swarmd.store.StoreView;
@@ -186,9 +184,7 @@ public final class TaskOrchestrator implements ControlLoop {
       if (mode == ServiceMode.UNSET) {
         return;
       }
-      List<Task> counted = view.find(Index.TASK_BY_SERVICE, service.getId()).stream()
-          .filter(task -> !task.getGaveWay()).filter(task -> !mode.job() || Iteration.of(service).counts(task)).toList();
-      state.histories().rebuild(counted, mode, now);
+      state.histories().rebuild(service, view);
       state.work().wantService(service.getId());
       rebalancer.serviceChanged(service, true, now);
       if (mode.everyNode()) {

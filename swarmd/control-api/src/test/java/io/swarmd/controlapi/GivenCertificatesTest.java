@@ -6,13 +6,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status.Code;
 import io.swarmd.api.Cluster;
 import io.swarmd.api.ExternalCA;
-import io.swarmd.api.GetClusterRequest;
-import io.swarmd.api.GetNodeRequest;
-import io.swarmd.api.ListNodesRequest;
-import io.swarmd.api.Node;
-import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.identity.certificate.Pem;
-import io.swarmd.store.Table;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,32 +67,6 @@ class GivenCertificatesTest extends RootTest {
         .addExternalCas(ExternalCA.newBuilder().setUrl(URL).setCaCert(noted)));
     assertThat(root().getRootRotation().getCaCert()).isEqualTo(certificate(second));
     assertThat(stored().getSpec().getCaConfig().getExternalCas(0).getCaCert()).isEqualTo(certificate(second));
-  }
-
-  /** Earlier versions stored it. */
-  @Test
-  void storedKeyIsNotShown() {
-    begin(first);
-    ByteString exposed = certificate(first).concat(key(first));
-    Cluster.Builder cluster = stored().toBuilder();
-    cluster.getRootCaBuilder().setCaCert(exposed).getRootRotationBuilder().setCaCert(exposed);
-    cluster.getSpecBuilder().getCaConfigBuilder().addExternalCasBuilder().setUrl(URL).setCaCert(exposed);
-    Node.Builder node = Node.newBuilder().setId("n1");
-    node.getDescriptionBuilder().getTlsInfoBuilder().setTrustRoot(exposed);
-    control.store.commit(cluster.build(), node.build());
-
-    Cluster shown = control.call(stub -> stub.getCluster(
-        GetClusterRequest.newBuilder().setClusterId("cluster-id").build())).getCluster();
-    assertThat(shown.getRootCa().getCaCert()).isEqualTo(certificate(first));
-    assertThat(shown.toString()).contains("BEGIN CERTIFICATE").doesNotContain("PRIVATE KEY");
-
-    Node got = control.call(stub -> stub.getNode(GetNodeRequest.newBuilder().setNodeId("n1").build())).getNode();
-    Node listed = control.call(stub -> stub.listNodes(ListNodesRequest.getDefaultInstance())).getNodes(0);
-    Node updated = control.call(stub -> stub.updateNode(UpdateNodeRequest.newBuilder().setNodeId("n1")
-        .setNodeVersion(control.store.get(Table.NODE, "n1").getMeta().getVersion()).setSpec(got.getSpec()).build()))
-        .getNode();
-    assertThat(Stream.of(got, listed, updated).map(each -> each.getDescription().getTlsInfo().getTrustRoot()))
-        .containsOnly(certificate(first));
   }
 
   @Test

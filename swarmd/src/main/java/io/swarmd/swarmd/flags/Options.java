@@ -247,7 +247,15 @@ public final class Options {
 
   /** The values of the given flags that are present on a command line. */
   public static Map<String, String> given(List<String> arguments, List<String> flags) {
-    ParseResult read = newParser(new Options()).setOverwrittenOptionsAllowed(true).parseArgs(arguments.toArray(String[]::new));
+    return read(arguments).given(flags);
+  }
+
+  /** The same for the command line of these options. */
+  public Map<String, String> given(List<String> flags) {
+    ParseResult read = command == null ? null : command.commandLine().getParseResult();
+    if (read == null) {
+      return Map.of();
+    }
     return flags.stream().filter(read::hasMatchedOption).collect(
         Collectors.toMap(flag -> flag, flag -> read.<String>matchedOptionValue(flag, ""), (one, other) -> other, TreeMap::new));
   }

@@ -4,7 +4,6 @@ import io.swarmd.api.Cluster;
 import io.swarmd.api.NodeSpec;
 import io.swarmd.ca.bootstrap.ClusterSettings;
 import io.swarmd.ca.bootstrap.FirstObjects;
-import io.swarmd.ca.bootstrap.RootRepair;
 import io.swarmd.identity.certificate.CertificateAuthority;
 import io.swarmd.identity.certificate.NodeCredentials;
 import io.swarmd.identity.file.CertificateFiles;
@@ -12,12 +11,11 @@ import io.swarmd.loop.Environment;
 import io.swarmd.store.Store;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
+import io.swarmd.swarmd.migration.MigrationRecord;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates the objects that a cluster needs before the leader's parts start, if they are missing: cluster, own node, ingress
@@ -25,8 +23,6 @@ import org.slf4j.LoggerFactory;
  * has the CA's key, deletes the key from this manager's disk.
  */
 public final class ClusterInitializer implements Supplier<CompletableFuture<?>> {
-
-  private static final Logger log = LoggerFactory.getLogger(ClusterInitializer.class);
 
   private final Environment environment;
   private final Store store;
@@ -47,30 +43,22 @@ public final class ClusterInitializer implements Supplier<CompletableFuture<?>> 
 
   @Override
   public CompletableFuture<?> get() {
-    return store.update(this::writeMissing).thenAccept(repaired -> {
-      files.endFounding();
-      if (repaired) {
-        log.warn("the swarm's root certificates contained extra data, most likely the root CA's private key, which was exposed "
-            + "to every node and client: it has been removed, and join tokens may have changed; rotate the root CA with 'docker "
-            + "swarm ca --rotate' or 'swarmctl cluster update default --rotate-ca'");
-      }
-    });
+    return store.update(transaction -> {
+      writeMissing(transaction);
+      return null;
+    }).thenRun(files::endFounding);
   }
 
-  /** Returns whether the root certificates had to be repaired. */
-  private boolean writeMissing(Transaction transaction) {
-    Optional<Cluster> stored = transaction.get(Table.CLUSTER, self.organization());
-    Optional<Cluster> repaired = stored.flatMap(cluster -> RootRepair.of(cluster, new SecureRandom()));
-    repaired.ifPresent(cluster -> transaction.update(Table.CLUSTER, cluster));
-    if (stored.isEmpty()) {
+  private void writeMissing(Transaction transaction) {
+    if (transaction.get(Table.CLUSTER, self.organization()).isEmpty()) {
       transaction.create(Table.CLUSTER, cluster());
+      transaction.create(Table.EXTENSION, MigrationRecord.ofNewSwarm());
     }
     if (transaction.get(Table.NODE, self.nodeId()).isEmpty()) {
       transaction.create(Table.NODE, FirstObjects.node(self.nodeId(), availability, settings));
       FirstNetworks.writeIngress(transaction, environment.random());
     }
     FirstNetworks.writePredefined(transaction, environment.random());
-    return repaired.isPresent();
   }
 
   private Cluster cluster() {

@@ -37,7 +37,7 @@ final class Leadership implements AutoCloseable {
   private boolean closed;
 
   /**
-   * @param firstObjects creates the objects that every cluster needs, if they are missing
+   * @param firstObjects creates the objects that every cluster needs, if they are missing, and migrates the state
    * @param parts in the order of their start; stopped in reverse order
    */
   Leadership(Environment environment, Store store, Supplier<CompletableFuture<?>> firstObjects, List<Part> parts) {

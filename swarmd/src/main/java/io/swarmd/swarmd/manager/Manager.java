@@ -51,6 +51,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
 import io.swarmd.loop.Metrics;
 import io.swarmd.model.node.ManagerCondition;
+import io.swarmd.model.release.Release;
 import io.swarmd.orchestrator.image.ImagesOnNodes;
 import io.swarmd.proto.AuditReporter;
 import io.swarmd.raftstore.RaftLog;
@@ -77,6 +78,9 @@ import io.swarmd.swarmd.keys.LockWatch;
 import io.swarmd.swarmd.keys.RestoreKeyWatch;
 import io.swarmd.swarmd.metrics.SwarmCollector.ManagerState;
 import io.swarmd.swarmd.metrics.SwarmTally;
+import io.swarmd.swarmd.migration.StoreMigration;
+import io.swarmd.swarmd.migration.StoreMigrator;
+import io.swarmd.swarmd.release.ReleaseService;
 import io.swarmd.swarmd.remote.DeployPreparationService;
 import io.swarmd.swarmd.remote.ManagerNodeService;
 import io.swarmd.swarmd.repair.StoreRecovery;
@@ -88,6 +92,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -181,12 +186,7 @@ public final class Manager implements AutoCloseable {
       new RestoreKeyWatch(keyFileLoop, store, settings.directory().certificates()).start();
       // Nothing is counted unless there is an address that serves the metrics.
       tally = metrics == Metrics.NONE ? new SwarmTally() : SwarmTally.watch(store, loops.newLoop("figures"));
-      leadership = undo.keep(new Leadership(environment, store,
-          new ClusterInitializer(environment, store, settings.directory().certificates(), self, settings.cluster(),
-              settings.availability()),
-          Stream.concat(connections.leaderParts(store).stream(),
-              parts.leaderParts(connections::callDriver, connections.rpc::exec,
-                  new ImagesOnNodes(connections.images::list, connections.images::remove)).stream()).toList()));
+      leadership = undo.keep(newLeadership(settings, self));
       Authorization gate = Authorization.remote(() -> identity.current().organization(), this::isRemoved,
           nodeId -> SelfIssuance.isManager(store.view(), nodeId));
       localHealth.reportQuorum(new LeaderAbsence(environment, raft.group()));
@@ -202,6 +202,17 @@ public final class Manager implements AutoCloseable {
       undo.all();
       throw failed;
     }
+  }
+
+  private Leadership newLeadership(ManagerSettings settings, NodeCredentials self) {
+    ClusterInitializer firstObjects = new ClusterInitializer(environment, store, settings.directory().certificates(), self,
+        settings.cluster(), settings.availability());
+    StoreMigrator migrator = new StoreMigrator(store, loops.newLoop("migrations"), StoreMigration.ALL);
+    List<Leadership.Part> all = new ArrayList<>(connections.leaderParts(store));
+    all.addAll(parts.leaderParts(connections::callDriver, connections.rpc::exec,
+        new ImagesOnNodes(connections.images::list, connections.images::remove)));
+    all.add(new Leadership.Part("migrations", _ -> migrator.followRelease()));
+    return new Leadership(environment, store, () -> firstObjects.get().thenCompose(_ -> migrator.migrate()), all);
   }
 
   private static RaftSettings raftSettings(ManagerSettings settings, NodeCredentials self) {
@@ -228,7 +239,8 @@ public final class Manager implements AutoCloseable {
         ListenAddress.socketAddress(settings.remote()), settings.identity(), gate);
     ServerInterceptor proxy = new LeaderProxy(Port.REMOTE, loops, store, raft.group(), links);
     Stream.of(parts.services(), parts.remoteServices(), connections.services(), auditServices, volumeServices,
-            List.of(remoteHealth, new ReplicaService(store::replicated, store::leading))).flatMap(List::stream)
+            List.of(remoteHealth, new ReplicaService(store::replicated, store::leading), new ReleaseService(Release.CURRENT)))
+        .flatMap(List::stream)
         .forEach(service -> builder.addService(
             ReadableRequests.of(ServerInterceptors.intercept(service, parts.accessWithAuthors(), proxy, audited, stuckGate))));
     raft.services().forEach(service -> builder.addService(ServerInterceptors.intercept(service, parts.access())));

@@ -2,6 +2,7 @@ package io.swarmd.swarmd.manager;
 
 import io.swarmd.agent.database.RocksLibrary;
 import io.swarmd.api.Cluster;
+import io.swarmd.api.Extension;
 import io.swarmd.api.Resource;
 import io.swarmd.api.v1.BackupManifest;
 import io.swarmd.identity.IdentityException;
@@ -26,6 +27,7 @@ import io.swarmd.store.ReplicatedLog.Stored;
 import io.swarmd.store.Table;
 import io.swarmd.swarmd.failure.FailureMessage;
 import io.swarmd.swarmd.flags.InvalidOption;
+import io.swarmd.swarmd.migration.MigrationRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -148,7 +150,11 @@ public record Restoration(ImportedCluster origin, String address) {
   }
 
   private static Stored adjusted(Stored stored) {
-    return stored.object() instanceof Resource resource ? new Stored(Table.RESOURCE, RestoredRecords.of(resource)) : stored;
+    return switch (stored.object()) {
+      case Resource resource -> new Stored(Table.RESOURCE, RestoredRecords.of(resource));
+      case Extension extension -> new Stored(Table.EXTENSION, MigrationRecord.restored(extension));
+      default -> stored;
+    };
   }
 
   private void layOut(StateDirectory directory, BackupContents contents, NodeCredentials self, KeyRing ring,

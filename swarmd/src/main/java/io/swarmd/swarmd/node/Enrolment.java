@@ -9,6 +9,7 @@ import io.swarmd.identity.certificate.NodeCredentials;
 import io.swarmd.identity.certificate.NodeSubject;
 import io.swarmd.identity.certificate.RootCertificates;
 import io.swarmd.identity.file.CertificateFiles;
+import io.swarmd.identity.file.DirectoryState;
 import io.swarmd.identity.file.StartingPoint;
 import io.swarmd.identity.file.StateDirectory;
 import io.swarmd.identity.join.JoinClient;
@@ -22,10 +23,12 @@ import io.swarmd.loop.EventLoop;
 import io.swarmd.model.id.ObjectId;
 import io.swarmd.swarmd.flags.InvalidOption;
 import io.swarmd.swarmd.manager.ManagerData;
+import io.swarmd.swarmd.release.ReleaseCheck;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +55,9 @@ record Enrolment(Environment environment, EventLoop loop, StateDirectory directo
    */
   NodeCredentials credentials(String joinAddress, String joinToken, NodeSpec.Availability availability) {
     CertificateFiles files = directory.certificates();
-    checkRoots(files, !joinAddress.isEmpty());
+    if (!DirectoryState.hasRun(directory.path())) {
+      files.takeRoots();
+    }
     // A certificate outside its validity is renewed while the node runs, unless an operator has provided it for a new swarm.
     Expiry expiry = external && isUnused() ? Expiry.REFUSED : Expiry.ALLOWED;
     return switch (StartingPoint.of(files, !joinAddress.isEmpty(), expiry, environment.now())) {
@@ -63,32 +68,22 @@ record Enrolment(Environment environment, EventLoop loop, StateDirectory directo
         yield known.credentials();
       }
       case StartingPoint.Joining joining -> {
-        prepareNewNode();
+        requireSetClock();
         yield join(joinAddress, joinToken, files, joining.roots(), availability);
       }
       case StartingPoint.NewCluster founding -> {
         refuseToken(joinToken);
-        prepareNewNode();
+        requireSetClock();
+        directory.keepFormerBackups();
         yield createCluster(files);
       }
     };
   }
 
-  private void prepareNewNode() {
+  private void requireSetClock() {
     if (environment.now().isBefore(EARLIEST_TIME)) {
       throw new IdentityException("this machine's clock is wrong, it shows " + environment.now().truncatedTo(ChronoUnit.SECONDS)
           + ": set it before you create or join a swarm");
-    }
-    directory.keepFormerBackups();
-  }
-
-  /** Root certificates that an operator provides for a new cluster are checked; those received from a cluster are repaired. */
-  private void checkRoots(CertificateFiles files, boolean joining) {
-    if (!joining && isUnused()) {
-      files.takeRoots();
-    } else if (files.clearRoots()) {
-      log.warn("a private key was among the root certificates in {}, readable by all users of this machine: it has been "
-          + "removed; rotate the swarm's root CA", directory.path().resolve("certificates"));
     }
   }
 
@@ -136,8 +131,9 @@ record Enrolment(Environment environment, EventLoop loop, StateDirectory directo
       String address, String token, CertificateFiles files, Optional<RootCertificates> roots,
       NodeSpec.Availability availability) {
     log.info("joining the cluster of {}", address);
-    NodeCredentials joined =
-        Waiting.await(new JoinClient(environment, loop, managers, files).join(roots, token, availability));
+    NodeCredentials joined = Waiting.await(new JoinClient(environment, loop, managers, files).join(roots, token, availability,
+        trusted -> new ReleaseCheck(trusted, ReleaseCheck.FIRST_TIMEOUT).require(List.of(address))
+            .thenRunAsync(directory::keepFormerBackups, loop)));
     // The managers send their list later; a node that ends before must find them again by itself.
     new RememberedManagers(directory.path()).save(managers.all());
     return joined;

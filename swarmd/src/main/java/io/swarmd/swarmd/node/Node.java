@@ -57,6 +57,7 @@ import io.swarmd.swarmd.manager.ManagerData;
 import io.swarmd.swarmd.manager.ManagerLauncher;
 import io.swarmd.swarmd.manager.ManagerSupervisor;
 import io.swarmd.swarmd.metrics.NodeMetrics;
+import io.swarmd.swarmd.migration.FileMigrator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -117,6 +118,8 @@ public final class Node implements AutoCloseable {
     liveRestore = options.liveRestore;
     // A starting Engine responds to the queries below only after its calls to the network plugin have returned.
     Optional<StandbyDriver> standby = new PluginMarker(directory.path()).standBy().map(resources::keep);
+    FileMigrator migrator = new FileMigrator(directory);
+    migrator.migrate(options);
     ExecutorChoice settled = ExecutorChoice.parse(options.executor).resolveChoice(options);
     Recovery recovery = new Recovery(options, directory);
     boolean wasMember = !recovery.importsCluster() && DirectoryState.of(directory.path()).isMemberOrThrow();
@@ -174,6 +177,7 @@ public final class Node implements AutoCloseable {
         });
     identity.onChange(_ -> changed());
     agent = newAgent(options, wasMember);
+    migrator.markCurrent();
     measuring.exportUsage(agent::usage, environment::now, directory.path());
     try {
       // Start the agent while the manager starts: tasks that kept running wait for DNS answers.

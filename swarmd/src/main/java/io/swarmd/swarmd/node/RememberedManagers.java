@@ -46,11 +46,29 @@ final class RememberedManagers {
     }
   }
 
+  /** The managers that {@link #repair} would keep; changes no file. */
+  List<KnownManager> peek() {
+    for (ManagerListFile file : List.of(main, copy)) {
+      try {
+        if (Files.exists(file.path())) {
+          return read(file);
+        }
+      } catch (IdentityException unusable) {
+        log.debug("skipping {}", file.path(), unusable);
+      }
+    }
+    return List.of();
+  }
+
+  private static List<KnownManager> read(ManagerListFile file) {
+    List<KnownManager> managers = file.read();
+    managers.forEach(manager -> HostAndPort.parse(manager.address()));
+    return managers;
+  }
+
   private List<KnownManager> readOrSetAside(ManagerListFile file) {
     try {
-      List<KnownManager> managers = file.read();
-      managers.forEach(manager -> HostAndPort.parse(manager.address()));
-      return managers;
+      return read(file);
     } catch (IdentityException unusable) {
       damaged.setAside(file.path(), unusable.getMessage());
       return List.of();

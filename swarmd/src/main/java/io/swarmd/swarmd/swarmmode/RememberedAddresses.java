@@ -57,11 +57,7 @@ final class RememberedAddresses {
     if (remembered.isEmpty()) {
       return remembered;
     }
-    // The first release did not save the daemon's command line: most likely it is the same, unless the machine has moved.
-    String own = hostOf(remembered.getOrDefault(ADVERTISE, remembered.getOrDefault(LISTEN, "")));
-    Map<String, String> before = Files.exists(daemonFlagsFile) ? read(daemonFlagsFile) : KnownAddress.isLocal(own) ? current
-        : Map.of();
-    Map<String, String> effective = effective(remembered, before, current, KnownAddress::isLocal);
+    Map<String, String> effective = effective(remembered, read(daemonFlagsFile), current, KnownAddress::isLocal);
     if (!effective.equals(remembered)) {
       log.info("this node's addresses change from {} to {}, as set by the flags of swarmd", remembered, effective);
     }

@@ -22,6 +22,7 @@ import io.swarmd.swarmd.flags.Options;
 import io.swarmd.swarmd.leave.LeaveCoordinator;
 import io.swarmd.swarmd.machine.StartUpMemory;
 import io.swarmd.swarmd.node.Node;
+import io.swarmd.swarmd.release.LargerStepException;
 import io.swarmd.swarmd.swarmmode.LocalNodeState.Inactive;
 import io.swarmd.swarmd.swarmmode.LocalNodeState.Locked;
 import io.swarmd.swarmd.swarmmode.LocalNodeState.Running;
@@ -63,8 +64,8 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
   /** Whether the daemon started as a member of a swarm. */
   private volatile boolean resumesNode;
   private volatile LocalNodeState state = new Inactive();
-  /** Why the swarm that the command line wants to restore did not start; no client would get this message. */
-  private final CompletableFuture<String> restorationFailure = new CompletableFuture<>();
+  /** Why the restore or join on the command line has failed for good; no client would get this message. */
+  private final CompletableFuture<RuntimeException> fatalFailure = new CompletableFuture<>();
 
   private SwarmMode(List<String> commandLine, Path directory) {
     this.arguments = DaemonArguments.of(commandLine);
@@ -105,8 +106,8 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
   }
 
   /** Waits until the request on the command line fails, possibly forever, and returns the reason. */
-  public String awaitFailure() {
-    return restorationFailure.join();
+  public RuntimeException awaitFailure() {
+    return fatalFailure.join();
   }
 
   /** The remains of an interrupted cluster creation may be locked, too; they are replaced by a new one. */
@@ -168,10 +169,12 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
     private final NodeStart<Running> start = new NodeStart<>(this);
     private final StoredNode files = StoredNode.in(directory);
     private final boolean continuesNode = !isEmpty();
+    private final boolean isForClient;
     private List<String> flags;
     private Optional<ControlSocket> refusingSocket = Optional.empty();
 
-    Attempt(List<String> flags) {
+    Attempt(List<String> flags, boolean isForClient) {
+      this.isForClient = isForClient;
       this.flags = flags;
     }
 
@@ -190,6 +193,12 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
         StartUpMemory.releaseAfter(running.node().ready());
         Thread.ofVirtual().name("node-end").start(() -> supervise(running));
         return running;
+      } catch (LargerStepException refusal) {
+        state = new Inactive();
+        if (!isForClient) {
+          fatalFailure.complete(refusal);
+        }
+        throw new Failure(500, refusal.getMessage());
       } catch (RuntimeException failure) {
         throw notStarted(flags, FailureCause.of(failure));
       }
@@ -202,7 +211,7 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
       }
       if (!files.exists() && DaemonArguments.importsData(flags)) {
         if (DaemonArguments.importsData(arguments.first())) {
-          restorationFailure.complete(reason.getMessage());
+          fatalFailure.complete(reason);
         } else {
           state = new Inactive();
         }
@@ -244,7 +253,7 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
 
   /** Starts a node for a caller who waits for it. */
   private NodeStart<Running> begin(List<String> flags) {
-    return begin(new Attempt(flags), "", Duration.ZERO);
+    return begin(new Attempt(flags, true), "", Duration.ZERO);
   }
 
   private NodeStart<Running> begin(Attempt attempt, String lastError, Duration after) {
@@ -259,7 +268,7 @@ public final class SwarmMode implements NodeLife, AutoCloseable {
    * @param lastError why it does not run; empty when nothing has gone wrong
    */
   private void keepStarting(List<String> flags, String lastError, Duration after) {
-    Attempt attempt = new Attempt(flags);
+    Attempt attempt = new Attempt(flags, false);
     attempt.start.keepTrying();
     begin(attempt, lastError, after).outcome().thenRun(addresses::rememberAgain);
   }

@@ -95,14 +95,10 @@ class AddressFlagsTest {
         .containsExactly("--listen-remote-api", "192.0.2.6:2377", "--advertise-remote-api", "[2001:db8::6]:2377");
   }
 
-  /** The first release did not save the daemon's command line. */
   @Test
-  void anOldDirectoryIsReadAsBeforeUnlessTheMachineHasMoved() throws IOException {
+  void withoutASavedCommandLineAllOfItsAddressesApply() throws IOException {
     Path file = directory.resolve("engine-api.flags");
     Map<String, String> service = Map.of("--listen-remote-api", "127.0.0.1:4242");
-    Files.write(file, List.of("--listen-remote-api", "0.0.0.0:2377", "--advertise-remote-api", "127.0.0.1:2377"));
-    assertThat(new AddressFlags(directory, service).flags()).isEqualTo(Files.readAllLines(file));
-
     Files.write(file, List.of("--listen-remote-api", "0.0.0.0:2377", "--advertise-remote-api", "192.0.2.5:2377"));
     assertThat(new AddressFlags(directory, service).flags()).containsExactly("--listen-remote-api", "127.0.0.1:4242");
   }

@@ -39,13 +39,6 @@ final class RuleWriter {
       for (Family family : Family.values()) {
         written.put(family, new PublishedTable(family, PortRules.none(family), earlierPorts(family)));
         inherited.add(family);
-        // Tables of the first release lack this map and chain, but the rules of single ports refer to them.
-        node.filter("""
-            table %s %s {
-              map %s { type inet_proto . inet_service : verdict; }
-              chain %s { }
-            }
-            """.formatted(family.table(), MeshRules.TABLE, PortRules.CLOSED, PortRules.REFUSE));
       }
     }
   }

@@ -77,8 +77,7 @@ public final class CertificateFiles {
   }
 
   /**
-   * Removes everything except certificates from the roots' file, which everybody on the machine may read: earlier versions wrote
-   * any received content to it.
+   * Removes everything except certificates from the roots' file, which everybody on the machine may read.
    *
    * @return whether it contained a private key
    */

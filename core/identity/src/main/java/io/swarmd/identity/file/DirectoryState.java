@@ -59,6 +59,12 @@ public sealed interface DirectoryState {
         .orElseGet(() -> new Empty(files.hasRoots()));
   }
 
+  /** Whether a member has run here. Otherwise its certificates, if any, come from an operator or an interrupted start. */
+  static boolean hasRun(Path directory) {
+    return of(directory) instanceof Member && (Files.exists(StateDirectory.managerList(directory))
+        || Files.exists(StateDirectory.taskDatabase(directory)) || managerData(directory).isPresent());
+  }
+
   /** A manager's store, or what its repair has left. */
   static Optional<Path> managerData(Path directory) {
     return Stream.ofNullable(directory.toFile().list()).flatMap(Arrays::stream).sorted()

@@ -56,6 +56,12 @@ public final class JoinClient {
    */
   public CompletableFuture<NodeCredentials> join(
       Optional<RootCertificates> known, String token, NodeSpec.Availability availability) {
+    return join(known, token, availability, _ -> CompletableFuture.completedFuture(null));
+  }
+
+  /** @param precondition runs once the roots are known; if it fails, nothing is written here or in the cluster */
+  public CompletableFuture<NodeCredentials> join(Optional<RootCertificates> known, String token,
+      NodeSpec.Availability availability, Function<RootCertificates, CompletableFuture<Void>> precondition) {
     Optional<JoinToken> pin;
     try {
       pin = token.isEmpty() ? Optional.empty() : Optional.of(JoinToken.parse(token));
@@ -66,15 +72,15 @@ public final class JoinClient {
       return CompletableFuture.failedFuture(
           new IdentityException("node is not FIPS-enabled but cluster requires FIPS"));
     }
-    return known.map(CompletableFuture::completedFuture).orElseGet(() -> download(pin))
-        .thenComposeAsync(roots -> obtain(roots, PastedText.word(token), availability), loop);
-  }
-
-  private CompletableFuture<RootCertificates> download(Optional<JoinToken> pin) {
-    return new RootDownload(environment, loop, unverified).fetch(pin, Retries.JOINING).thenApplyAsync(roots -> {
-      files.writeRoots(roots);
-      return roots;
-    }, loop);
+    return known.map(CompletableFuture::completedFuture)
+        .orElseGet(() -> new RootDownload(environment, loop, unverified).fetch(pin, Retries.JOINING))
+        .thenComposeAsync(roots -> precondition.apply(roots).thenApply(_ -> roots), loop)
+        .thenComposeAsync(roots -> {
+          if (known.isEmpty()) {
+            files.writeRoots(roots);
+          }
+          return obtain(roots, PastedText.word(token), availability);
+        }, loop);
   }
 
   private CompletableFuture<NodeCredentials> obtain(

@@ -3,12 +3,10 @@ package io.swarmd.model.certificate;
 import com.google.protobuf.ByteString;
 import io.swarmd.api.Cluster;
 import io.swarmd.api.ExternalCA;
-import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 
 /**
- * Removes private keys from the certificate fields of objects before these are shown or sent: objects that earlier versions
- * stored, or that nodes with such a version report, may contain one. Pure.
+ * Removes private keys from the certificate fields of objects: nodes may report one, and release 0.1 stored them. Pure.
  */
 public final class CertificateFields {
 
@@ -31,13 +29,6 @@ public final class CertificateFields {
     }
     Cluster after = held.build();
     return after.equals(stored) ? stored : after;
-  }
-
-  /** Returns the same instance when nothing has to be removed. */
-  public static Node withoutKeys(Node stored) {
-    NodeDescription description = stored.getDescription();
-    NodeDescription held = withoutKeys(description);
-    return held == description ? stored : stored.toBuilder().setDescription(held).build();
   }
 
   /** Returns the same instance when nothing has to be removed. */

@@ -62,6 +62,7 @@ public record InternalRecord(String key, Class<? extends Message> type, Optional
   public enum Visibility { OWNERS, ADMINS, NOBODY }
 
   public static final String RELEASE_ID = "swarmd.release";
+  public static final String MIGRATIONS_ID = "swarmd.migrations";
   public static final String AUDIT_ID = "swarmd.audit";
   public static final String DRILL_ID = "swarmd.drill";
 
@@ -106,6 +107,7 @@ public record InternalRecord(String key, Class<? extends Message> type, Optional
       secret(RenewedLogins.PREFIX, RenewedLogin.getDefaultInstance(),
           "the login of a user: use 'swarmctl access revoke'"),
       immutable(RELEASE_ID, Visibility.ADMINS, "the swarm's release: it cannot be changed"),
+      immutable(MIGRATIONS_ID, Visibility.ADMINS, "the list of finished migrations: it cannot be changed"),
       immutable(DRILL_ID, Visibility.ADMINS, "the record that marks a restore drill: it cannot be changed"),
       immutable(AUDIT_ID, Visibility.NOBODY, "part of the audit log: see 'swarmctl audit'"),
       // Last, as its prefix matches all the others.

@@ -18,10 +18,9 @@ public final class LastGoodVersion {
 
   private LastGoodVersion() {}
 
-  /** The version that managers stored. Those before 0.6 store none, so the same rule is applied to their history. */
+  /** The version that managers stored. */
   public static Optional<ServiceVersion> of(List<ServiceVersion> versions) {
-    return versions.stream().filter(version -> version.getNumber() == versions.getLast().getLastGood()).findFirst()
-        .or(() -> choose(versions));
+    return versions.stream().filter(version -> version.getNumber() == versions.getLast().getLastGood()).findFirst();
   }
 
   /** Its number; empty if a plain rollback restores it, or if none is known. */
@@ -40,7 +39,8 @@ public final class LastGoodVersion {
     return !versions.isEmpty() && UpdateOutcome.of(versions.getLast().getUpdate()).isStuck();
   }
 
-  static Optional<ServiceVersion> choose(List<ServiceVersion> versions) {
+  /** The version to store when the current one begins. */
+  public static Optional<ServiceVersion> choose(List<ServiceVersion> versions) {
     return versions.reversed().stream()
         .filter(version -> !haveSameTasks(version, versions.getLast()) && hasWorked(version, versions)).findFirst();
   }

@@ -181,7 +181,7 @@ public final class ServiceHistory {
         () -> InternalResources.read(Optional.of(stored), ServiceVersions.getDefaultInstance()));
   }
 
-  /** Of a service that was never changed, or only before managers kept histories. */
+  /** Of a service without a stored history. If it has a previous spec, as from Docker's managers, that is the first version. */
   private static ServiceVersions initial(Service service) {
     ServiceVersion.Builder current = ServiceVersion.newBuilder().setNumber(1);
     ServiceSpec previous = versionedPart(service.getPreviousSpec());
@@ -191,6 +191,9 @@ public final class ServiceHistory {
     UpdateStatus update = service.getUpdateStatus();
     if (update.hasStartedAt()) {
       current.setSince(update.getStartedAt());
+    }
+    if (!previous.getTask().equals(versionedPart(service.getSpec()).getTask())) {
+      current.setLastGood(1);
     }
     return ServiceVersions.newBuilder().addFormer(ServiceVersion.newBuilder().setNumber(1).setSpec(previous))
         .setPresent(current.setNumber(2)).build();

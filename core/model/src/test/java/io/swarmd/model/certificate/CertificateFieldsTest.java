@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.swarmd.api.Cluster;
 import io.swarmd.api.Node;
+import io.swarmd.api.NodeDescription;
 import org.junit.jupiter.api.Test;
 
 class CertificateFieldsTest {
@@ -20,10 +21,10 @@ class CertificateFieldsTest {
     return cluster.build();
   }
 
-  private static Node node(String root) {
+  private static NodeDescription node(String root) {
     Node.Builder node = Node.newBuilder().setId("n");
     node.getDescriptionBuilder().setHostname("h").getTlsInfoBuilder().setTrustRoot(ByteString.copyFromUtf8(root));
-    return node.build();
+    return node.getDescription();
   }
 
   @Test
@@ -37,7 +38,7 @@ class CertificateFieldsTest {
     for (Cluster clean : new Cluster[] {cluster(CERTIFICATE), Cluster.getDefaultInstance()}) {
       assertThat(CertificateFields.withoutKeys(clean)).isSameAs(clean);
     }
-    for (Node clean : new Node[] {node(CERTIFICATE), Node.getDefaultInstance()}) {
+    for (NodeDescription clean : new NodeDescription[] {node(CERTIFICATE), NodeDescription.getDefaultInstance()}) {
       assertThat(CertificateFields.withoutKeys(clean)).isSameAs(clean);
     }
   }

@@ -19,7 +19,6 @@ import io.swarmd.api.v1.ServiceVersions;
 import io.swarmd.api.v1.Team;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.backup.VolumeBackup;
-import io.swarmd.model.certificate.CertificateFields;
 import io.swarmd.model.feature.InternalRecord;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.network.NetworkTraits;
@@ -142,8 +141,7 @@ public final class VisibleObjects implements StoreView {
     }
     return !sees(object) ? Optional.empty() : Optional.of((T) switch (object) {
       case Config config when isAllowed(config) -> config; // the team's tasks could print it
-      case Cluster cluster -> VisibleFields.forViewers(CertificateFields.withoutKeys(cluster));
-      case Node node -> VisibleFields.forViewers(withoutHiddenNetworks(CertificateFields.withoutKeys(node)));
+      case Node node -> VisibleFields.forViewers(withoutHiddenNetworks(node));
       case Resource resource -> forViewers(resource);
       default -> VisibleFields.forViewers(object);
     });

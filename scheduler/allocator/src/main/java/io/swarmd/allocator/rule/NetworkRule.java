@@ -55,7 +55,7 @@ public final class NetworkRule {
 
   /**
    * Chooses how a new encrypted network is encrypted, unless its user has chosen. Allocated networks stay as they are, because
-   * tasks from before and after a change would not reach each other. Those of earlier releases use IPsec, which is not stored.
+   * tasks from before and after a change would not reach each other.
    *
    * @param engines whether any node is a Docker Engine, which supports IPsec only
    */

@@ -1,20 +1,21 @@
 package io.swarmd.orchestrator.restart;
 
+import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.model.restart.RestartHistory;
 import io.swarmd.model.restart.RestartRecord;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.Slot;
-import io.swarmd.model.time.WireTime;
+import io.swarmd.model.task.TaskTime;
+import io.swarmd.orchestrator.job.Iteration;
+import io.swarmd.store.Index;
+import io.swarmd.store.StoreView;
 import java.time.Instant;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -22,8 +23,6 @@ import java.util.stream.Collectors;
  * (orchestration sheet, 8 and 9.4). The restart window limits the size of each entry.
  */
 public final class RestartHistories {
-
-  private static final Comparator<Task> BY_CREATION = Comparator.comparing(RestartHistories::createdAt);
 
   private final Map<String, Map<Slot, RestartHistory>> services = new HashMap<>();
 
@@ -60,34 +59,29 @@ public final class RestartHistories {
     return RestartRecord.write(replacement, of(slot).restarted(replacement, at));
   }
 
-  /** Rebuilds the histories of one service from its tasks. In each slot only the tasks of the newest spec version count. */
-  public void rebuild(Collection<Task> tasksOfService, ServiceMode mode, Instant now) {
-    Map<Slot, List<Task>> counted = tasksOfService.stream()
-        .filter(task -> task.hasSpecVersion() && RestartRule.of(task.getSpec()).counts())
-        .collect(Collectors.groupingBy(task -> Slot.of(task, mode)));
-    counted.forEach((slot, tasks) -> rebuild(slot, tasks, now));
+  /** Rebuilds the histories of one service from its tasks. */
+  public void rebuild(Service service, StoreView view) {
+    countedTasks(service, view).forEach((slot, tasks) -> tasks.reversed().stream().filter(Task::hasRestarts).findFirst()
+        .flatMap(RestartRecord::read).ifPresent(history -> put(slot, history)));
   }
 
-  private void rebuild(Slot slot, List<Task> tasks, Instant now) {
-    List<Task> newest = tasks.stream()
-        .collect(Collectors.groupingBy(task -> task.getSpecVersion().getIndex(), TreeMap::new, Collectors.toList()))
-        .lastEntry().getValue();
-    Optional<RestartHistory> recorded =
-        newest.stream().filter(Task::hasRestarts).max(BY_CREATION).flatMap(RestartRecord::read);
-    if (recorded.isPresent()) {
-      put(slot, recorded.get());
-      return;
-    }
-    // Tasks from older managers have no history: all but the first count as restarts.
-    newest.stream().sorted(BY_CREATION).skip(1)
-        .forEach(task -> restarted(task, slot, task.getMeta().hasCreatedAt() ? createdAt(task) : now));
+  /** For each slot whose restarts are limited, the tasks of its newest spec version, oldest first. */
+  public static Map<Slot, List<Task>> countedTasks(Service service, StoreView view) {
+    ServiceMode mode = ServiceMode.of(service);
+    Map<Slot, List<Task>> slots = view.find(Index.TASK_BY_SERVICE, service.getId()).stream()
+        .filter(task -> !task.getGaveWay() && task.hasSpecVersion() && RestartRule.of(task.getSpec()).counts())
+        .filter(task -> !mode.job() || Iteration.of(service).counts(task))
+        .collect(Collectors.groupingBy(task -> Slot.of(task, mode), LinkedHashMap::new, Collectors.toList()));
+    slots.replaceAll((_, tasks) -> ofNewestVersion(tasks));
+    return slots;
+  }
+
+  private static List<Task> ofNewestVersion(List<Task> tasks) {
+    long newest = tasks.stream().mapToLong(task -> task.getSpecVersion().getIndex()).max().orElseThrow();
+    return tasks.stream().filter(task -> task.getSpecVersion().getIndex() == newest).sorted(TaskTime.FIRST_MADE_FIRST).toList();
   }
 
   private void put(Slot slot, RestartHistory history) {
     services.computeIfAbsent(slot.serviceId(), id -> new HashMap<>()).put(slot, history);
-  }
-
-  private static Instant createdAt(Task task) {
-    return task.getMeta().hasCreatedAt() ? WireTime.instant(task.getMeta().getCreatedAt()) : Instant.MIN;
   }
 }

@@ -26,7 +26,6 @@ import io.swarmd.identity.external.ExternalAuthorities;
 import io.swarmd.identity.lock.KeyLock;
 import io.swarmd.identity.lock.UnlockKey;
 import io.swarmd.loop.Environment;
-import io.swarmd.model.certificate.CertificateFields;
 import io.swarmd.model.certificate.CertificateText;
 import io.swarmd.model.external.AuthorityUrl;
 import io.swarmd.model.node.DataPathPort;
@@ -145,7 +144,7 @@ public final class Clusters {
 
     /** Shows {@link VisibleFields} of the fields listed here, and defaults for the addresses that a cluster does not set. */
     static Cluster of(Cluster stored) {
-      Cluster cluster = VisibleFields.of(CertificateFields.withoutKeys(stored));
+      Cluster cluster = VisibleFields.of(stored);
       Cluster.Builder shown = Cluster.newBuilder()
           .setId(cluster.getId())
           .setMeta(cluster.getMeta())

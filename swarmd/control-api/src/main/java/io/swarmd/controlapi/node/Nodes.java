@@ -20,7 +20,6 @@ import io.swarmd.controlapi.call.ObjectNames;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.listing.Listing;
 import io.swarmd.loop.Environment;
-import io.swarmd.model.certificate.CertificateFields;
 import io.swarmd.model.node.Evacuations;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.release.Release;
@@ -100,7 +99,7 @@ public final class Nodes {
         } else if (Evacuations.of(changed).isEmpty()) {
           changed = Evacuations.end(changed);
         }
-        return UpdateNodeResponse.newBuilder().setNode(CertificateFields.withoutKeys(tx.update(Table.NODE, changed)))
+        return UpdateNodeResponse.newBuilder().setNode(tx.update(Table.NODE, changed))
             .addAllWarnings(drains ? MountedVolumes.drainPlan(stored, Calls.unfiltered(tx)).drainWarnings() : List.of()).build();
       };
     };
@@ -130,8 +129,7 @@ public final class Nodes {
           .collect(Collectors.toMap(Member::nodeId, Function.identity(), (one, other) -> one));
     }
 
-    Node addTo(Node stored) {
-      Node node = CertificateFields.withoutKeys(stored);
+    Node addTo(Node node) {
       Member member = members.get(node.getId());
       if (member == null) {
         return node.hasManagerStatus() ? node.toBuilder().clearManagerStatus().build() : node;

@@ -125,7 +125,7 @@ public final class ClusterShapes {
 
     @Override
     public JsonNode write(Object value) {
-      return TEXT.write(CertificateText.publicPart((ByteString) value));
+      return TEXT.write(value);
     }
 
     @Override
