@@ -64,7 +64,7 @@ public final class LeaveCommand {
     ManagedChannel channel = ControlSocket.channel(socket).build();
     try {
       LeaveSwarmRequest request = LeaveSwarmRequest.newBuilder().setForce(force).setAwaitMoves(awaitsMoves).build();
-      review(plan(channel, request), out, warnings);
+      review(DepartureGrpc.newBlockingStub(channel).planLeave(request), out, warnings);
       Iterator<LeaveSwarmProgress> steps = DepartureGrpc.newBlockingStub(channel).leave(request);
       while (steps.hasNext()) {
         LeaveSwarmProgress progress = steps.next();
@@ -77,18 +77,6 @@ public final class LeaveCommand {
           : failed.getStatus().getDescription(), failed);
     } finally {
       channel.shutdownNow();
-    }
-  }
-
-  /** The daemon may be of a release before 0.6. */
-  private static ChangePlan plan(ManagedChannel channel, LeaveSwarmRequest request) {
-    try {
-      return DepartureGrpc.newBlockingStub(channel).planLeave(request);
-    } catch (StatusRuntimeException failed) {
-      if (failed.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
-        throw failed;
-      }
-      return ChangePlan.getDefaultInstance();
     }
   }
 

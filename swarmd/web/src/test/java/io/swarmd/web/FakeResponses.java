@@ -115,14 +115,9 @@ final class FakeResponses {
   }
 
   private final class StacksService extends StacksGrpc.StacksImplBase {
-    /** Until a test sets a history, it responds like a manager before 0.6. */
     @Override
     public void getStackHistory(GetStackHistoryRequest request, StreamObserver<StackHistory> client) {
-      if (responses.containsKey(StackHistory.class)) {
-        respond(request, StackHistory.getDefaultInstance(), client);
-      } else {
-        super.getStackHistory(request, client);
-      }
+      respond(request, StackHistory.getDefaultInstance(), client);
     }
 
     @Override

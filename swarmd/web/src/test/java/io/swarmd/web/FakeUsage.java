@@ -1,23 +1,18 @@
 package io.swarmd.web;
 
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.v1.ListUsageRequest;
 import io.swarmd.api.v1.ListUsageResponse;
 import io.swarmd.api.v1.UsageGrpc;
 import io.swarmd.api.v1.UsageRates;
 
-/** A leader with metrics for task t1 of service s1 on node m1. For the service "old" it acts as an earlier release. */
+/** A leader with metrics for task t1 of service s1 on node m1. */
 final class FakeUsage extends UsageGrpc.UsageImplBase {
 
   private static final UsageRates USE = UsageRates.newBuilder().setCpus(0.25).setMemoryBytes(64 << 20).setSent(0).build();
 
   @Override
   public void listUsage(ListUsageRequest request, StreamObserver<ListUsageResponse> observer) {
-    if (request.getServiceId().equals("old")) {
-      observer.onError(Status.UNIMPLEMENTED.withDescription("Method not found").asRuntimeException());
-      return;
-    }
     ListUsageResponse.Builder answer = ListUsageResponse.newBuilder();
     if ("s1".startsWith(request.getServiceId()) && "m1".startsWith(request.getNodeId())) {
       answer.addServicesBuilder().setId("s1").setTasks(1).setUse(USE);

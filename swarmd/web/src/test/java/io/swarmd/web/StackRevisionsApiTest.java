@@ -104,14 +104,6 @@ class StackRevisionsApiTest {
     assertThat(rollbacks()).isEmpty();
   }
 
-  @Test
-  void olderManagersHaveNoRevisions() throws Exception {
-    serve(true);
-    assertThat(get("revisions")).startsWith("200").contains("'unavailable':", "'revisions':[]");
-    assertThat(plan()).contains("'refusal':", "release 0.6");
-    assertThat(confirm(0)).startsWith("409").contains("release 0.6");
-  }
-
   private List<Long> rollbacks() {
     return manager.requests(RollBackStackRequest.class).stream().filter(request -> !request.getOptions().getDryRun())
         .map(RollBackStackRequest::getRevision).toList();

@@ -217,7 +217,6 @@ class WebPageTest {
           "\"history\":[{\"ago\":10,\"tasks\":1,\"memory\":1024},{\"ago\":0," + figures + "]");
     }
     assertThat(visitor.get("/api/usage?node=m2").body()).doesNotContain("cpus");
-    assertThat(visitor.get("/api/usage?service=old").body()).contains("the leader is of an earlier release");
   }
 
   @Test

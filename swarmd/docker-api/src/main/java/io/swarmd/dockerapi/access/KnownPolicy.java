@@ -1,7 +1,6 @@
 package io.swarmd.dockerapi.access;
 
 import io.grpc.Context;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.WatchActionKind;
 import io.swarmd.api.WatchMessage;
@@ -134,7 +133,7 @@ public final class KnownPolicy implements AutoCloseable {
     Iterator<WatchMessage> messages = managers.watch().watch(CHANGES);
     // The first message confirms that the watch runs, so no change after the response below is missed.
     if (messages.hasNext()) {
-      set(first());
+      set(fetch());
       following = true;
     }
     while (messages.hasNext()) {
@@ -144,17 +143,6 @@ public final class KnownPolicy implements AutoCloseable {
               : Optional.of(Policy.of(event.getObject().getResource())));
         }
       }
-    }
-  }
-
-  private Optional<Policy> first() {
-    try {
-      return fetch();
-    } catch (StatusRuntimeException refused) {
-      if (refused.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
-        throw refused;
-      }
-      return last; // the leader is of a release without policies
     }
   }
 
@@ -188,13 +176,7 @@ public final class KnownPolicy implements AutoCloseable {
   private void report(Optional<Policy> policy) {
     ReportEnforcementRequest.Builder request = ReportEnforcementRequest.newBuilder();
     policy.ifPresent(known -> request.setPolicy(known.message()));
-    try {
-      managers.enforcement().reportEnforcement(request.build());
-    } catch (StatusRuntimeException refused) {
-      if (refused.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
-        throw refused;
-      }
-    }
+    managers.enforcement().reportEnforcement(request.build());
   }
 
   @Override

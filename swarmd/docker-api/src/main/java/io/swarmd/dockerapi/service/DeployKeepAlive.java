@@ -72,7 +72,7 @@ final class DeployKeepAlive {
         reportedNanos.put(deploy, last);
       }
     } catch (StatusRuntimeException | Failure failed) {
-      // An older leader counts only writes, and a new one has forgotten the deploy.
+      // A new leader has forgotten the deploy.
       log.debug("cannot extend the deploy of stack {}", deploy.stack(), failed);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();

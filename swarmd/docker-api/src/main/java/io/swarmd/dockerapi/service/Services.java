@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.BoolValue;
-import io.grpc.StatusRuntimeException;
 import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.CreateServiceResponse;
 import io.swarmd.api.GetServiceRequest;
@@ -17,7 +16,6 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateServiceResponse;
-import io.swarmd.api.v1.AdviseOnServiceRequest;
 import io.swarmd.dockerapi.cluster.Filters;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.cluster.ObjectVersion;
@@ -28,7 +26,6 @@ import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.dockerapi.image.BuiltImages;
 import io.swarmd.dockerapi.object.ServiceShapes;
-import io.swarmd.model.label.AdviceRule;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -116,8 +113,7 @@ public final class Services {
     Service created = answer.getService();
     deploys.written(call, created);
     ObjectNode json = JsonNodeFactory.instance.objectNode().put("ID", created.getId());
-    json.set("Warnings", warnings(created, answer.getCountWarning(),
-        answer.hasAdvice() ? answer.getAdvice().getWarningsList() : askOlderLeader(created)));
+    json.set("Warnings", warnings(created, answer.getCountWarning(), answer.getAdvice().getWarningsList()));
     return new Reply.Json(201, json);
   }
 
@@ -145,8 +141,7 @@ public final class Services {
     UpdateServiceResponse answer = managers.control().updateService(request.setCheckCluster(true).build());
     deploys.written(call, answer.getService());
     ObjectNode json = JsonNodeFactory.instance.objectNode();
-    json.set("Warnings", warnings(answer.getService(), answer.getCountWarning(),
-        answer.hasAdvice() ? answer.getAdvice().getWarningsList() : askOlderLeader(answer.getService())));
+    json.set("Warnings", warnings(answer.getService(), answer.getCountWarning(), answer.getAdvice().getWarningsList()));
     return Reply.ok(json);
   }
 
@@ -162,17 +157,5 @@ public final class Services {
     Stream.concat(Stream.of(ofCount).filter(text -> !text.isEmpty()), others.stream()).forEach(list::add);
     built.fallbackWarning(service.getSpec()).ifPresent(list::add);
     return list.isEmpty() ? JsonNodeFactory.instance.nullNode() : list;
-  }
-
-  /** Errors are ignored, as the service is already stored. */
-  private List<String> askOlderLeader(Service stored) {
-    return AdviceRule.withOlderLeader(stored.getSpec(), () -> {
-      try {
-        return managers.waiting().adviseOnService(
-            AdviseOnServiceRequest.newBuilder().setServiceId(stored.getId()).build()).getWarningsList();
-      } catch (StatusRuntimeException unanswered) {
-        return List.of();
-      }
-    });
   }
 }

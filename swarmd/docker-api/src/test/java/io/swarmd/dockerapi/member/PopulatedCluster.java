@@ -43,8 +43,6 @@ final class PopulatedCluster implements AutoCloseable {
   private static final JsonMapper MAPPER = new JsonMapper();
   private static final Program PROGRAM = new Program("1.0", "host", "x86_64", "6.1", "Debian", 2, 1, "/state");
 
-  /** Whether responses lack the warnings, as those of earlier releases do. */
-  volatile boolean olderLeader;
   private volatile long seed;
   private final Map<Descriptor, Message> objects = new ConcurrentHashMap<>();
   private final Path directory = Files.createTempDirectory("api");
@@ -95,8 +93,6 @@ final class PopulatedCluster implements AutoCloseable {
         }
         Message object = objects.get(field.getMessageType());
         response.setField(field, field.isRepeated() ? List.of(object) : object);
-      } else if (olderLeader && field.getName().equals("advice")) {
-        response.clearField(field);
       } else if (field.isRepeated() && response.getRepeatedFieldCount(field) > 0) {
         response.setField(field, List.of(response.getRepeatedField(field, 0)));
       }

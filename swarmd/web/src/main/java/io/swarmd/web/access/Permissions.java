@@ -84,10 +84,7 @@ public record Permissions(Access access, boolean changes, boolean manage, WebStr
               .setUser(streams.current().user()).setCall(path(call)).setKind(kind).setName(object.getName())
               .setStack(Stack.of(object)).setDetail(detail).build()));
     } catch (StatusRuntimeException failed) {
-      throw new Failure(409, "nothing was done, as it cannot be audited: " + switch (failed.getStatus().getCode()) {
-        case INVALID_ARGUMENT, UNIMPLEMENTED -> "upgrade all managers first";
-        default -> failed.getStatus().getDescription();
-      });
+      throw new Failure(409, "nothing was done, as it cannot be audited: " + failed.getStatus().getDescription());
     }
   }
 

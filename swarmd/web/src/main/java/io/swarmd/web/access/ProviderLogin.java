@@ -189,16 +189,9 @@ final class ProviderLogin {
     if (tokens.refreshToken().isEmpty()) {
       return caller.user();
     }
-    try {
-      return leader().beginLogin(BeginLoginRequest.newBuilder().setIdToken(tokens.idToken()).setNonce(nonce)
-          .setAccessToken(tokens.accessToken()).setRefreshToken(tokens.refreshToken()).build())
-          .toBuilder().setAddress(address).build();
-    } catch (StatusRuntimeException failed) {
-      if (failed.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
-        throw failed;
-      }
-      return caller.user(); // the leader is of a release that renews no logins
-    }
+    return leader().beginLogin(BeginLoginRequest.newBuilder().setIdToken(tokens.idToken()).setNonce(nonce)
+        .setAccessToken(tokens.accessToken()).setRefreshToken(tokens.refreshToken()).build())
+        .toBuilder().setAddress(address).build();
   }
 
   private Failure reject(User user, int status, String reason) {

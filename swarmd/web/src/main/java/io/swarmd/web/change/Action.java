@@ -1,7 +1,5 @@
 package io.swarmd.web.change;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.v1.ChangePlan;
 import io.swarmd.dockerapi.http.Failure;
@@ -33,17 +31,5 @@ record Action(String kind, Annotations object, OptionalLong seen, List<String> a
 
   static Failure changedMeanwhile(String kind) {
     return new Failure(409, "The " + kind + " was changed meanwhile. Review the plan again.");
-  }
-
-  /** For changes that must stay possible during an upgrade, and that the leader checks when they are made. */
-  static ChangePlan unlessLeaderIsOlder(Supplier<ChangePlan> plan) {
-    try {
-      return plan.get();
-    } catch (StatusRuntimeException failed) {
-      if (failed.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
-        throw failed;
-      }
-      return ChangePlan.newBuilder().addWarnings("The leader runs an earlier release, which cannot plan this change.").build();
-    }
   }
 }

@@ -1,7 +1,5 @@
 package io.swarmd.web.change;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.GetNodeRequest;
 import io.swarmd.api.Node;
@@ -12,7 +10,6 @@ import io.swarmd.api.v1.DrainNodesRequest;
 import io.swarmd.api.v1.MoveHomesRequest;
 import io.swarmd.api.v1.PlanAvailabilityRequest;
 import io.swarmd.dockerapi.cluster.Managers;
-import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.model.node.NodeName;
 import java.util.List;
 import java.util.OptionalLong;
@@ -24,7 +21,7 @@ record NodeActions(Managers managers) {
     Node node = node(fields.text("node"));
     PlanAvailabilityRequest request = PlanAvailabilityRequest.newBuilder().setNodeId(node.getId()).build();
     return new Action("node", named(node), OptionalLong.empty(), List.of("node", "activate", NodeName.of(node)),
-        () -> Action.unlessLeaderIsOlder(() -> managers.plans().planAvailability(request)),
+        () -> managers.plans().planAvailability(request),
         () -> setAvailability(node.getId(), NodeSpec.Availability.ACTIVE), "Activated " + NodeName.of(node) + ".");
   }
 
@@ -51,25 +48,8 @@ record NodeActions(Managers managers) {
       return setAvailability(id, NodeSpec.Availability.DRAIN);
     }
     MoveHomesRequest move = MoveHomesRequest.newBuilder().setNodeId(id).build();
-    try {
-      managers.volumeHomes().drainNodes(DrainNodesRequest.newBuilder().addNodeIds(id).addMoves(move).build());
-    } catch (StatusRuntimeException failed) {
-      if (failed.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
-        throw failed;
-      }
-      drainOnOlderLeader(move);
-    }
+    managers.volumeHomes().drainNodes(DrainNodesRequest.newBuilder().addNodeIds(id).addMoves(move).build());
     return List.of();
-  }
-
-  private void drainOnOlderLeader(MoveHomesRequest move) {
-    setAvailability(move.getNodeId(), NodeSpec.Availability.DRAIN);
-    try {
-      managers.volumeHomes().moveHomes(move);
-    } catch (StatusRuntimeException failed) {
-      throw new Failure(409, "The node is drained, but the move of its data is not confirmed: "
-          + failed.getStatus().getDescription() + ". Try again, or activate the node.");
-    }
   }
 
   /** Returns the managers' warnings. */

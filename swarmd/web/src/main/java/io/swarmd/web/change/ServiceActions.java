@@ -104,7 +104,7 @@ final class ServiceActions {
   }
 
   private Action update(String verb, List<String> arguments, Optional<String> rejection) {
-    Supplier<ChangePlan> plan = () -> Action.unlessLeaderIsOlder(() -> managers.plans().planServiceUpdate(request.build()));
+    Supplier<ChangePlan> plan = () -> managers.plans().planServiceUpdate(request.build());
     return action(arguments, () -> rejection.map(Action::refusal).orElseGet(plan), this::send, verb + " " + name + ".");
   }
 

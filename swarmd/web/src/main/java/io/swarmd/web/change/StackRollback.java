@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Turns one request into the rollback of a stack, which then continues on the managers. */
@@ -38,11 +37,10 @@ final class StackRollback {
     if (request.getRevision() != 0) {
       Collections.addAll(arguments, "--to", Long.toString(request.getRevision()));
     }
-    Optional<StackRevision> newest =
-        revisions.history().map(all -> all.isEmpty() ? StackRevision.getDefaultInstance() : all.getLast());
-    OptionalLong seen = newest.isPresent() ? OptionalLong.of(fingerprint(newest.get())) : OptionalLong.empty();
-    return new Action("stack", Annotations.newBuilder().setName(stack).build(), seen, arguments,
-        () -> newest.map(this::plan).orElseGet(() -> Action.refusal(StackRevisions.NEEDS_UPGRADE)),
+    List<StackRevision> history = revisions.history();
+    StackRevision newest = history.isEmpty() ? StackRevision.getDefaultInstance() : history.getLast();
+    return new Action("stack", Annotations.newBuilder().setName(stack).build(), OptionalLong.of(fingerprint(newest)), arguments,
+        () -> plan(newest),
         () -> managers.stacks().rollBackStack(request.build()).getWarningsList(), "Rolling back " + stack + ".");
   }
 

@@ -36,7 +36,7 @@ public final class LogSearchRoute {
   private static final int DEFAULT_LINES = 300;
   private static final int MAX_SEARCHES = 20;
   private static final int MAX_WARNINGS = 10;
-  /** The leader ends a search before this, unless its release is older. */
+  /** The leader ends a search before this. */
   private static final Duration TIMEOUT = Duration.ofSeconds(12);
   private static final DateTimeFormatter NINE_DIGITS = new DateTimeFormatterBuilder().appendInstant(9).toFormatter(Locale.ROOT);
   private static final String INCOMPLETE = "for the following reasons: ";

@@ -10,8 +10,6 @@ import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.model.history.SpecDifference;
 import io.swarmd.model.stack.RevisionText;
 import io.swarmd.web.entry.Entry;
-import java.util.List;
-import java.util.Optional;
 
 /** The revisions of a stack and their differences (docs/reference/web-api.md, 4). */
 public record RevisionRoutes(Managers managers) {
@@ -22,10 +20,9 @@ public record RevisionRoutes(Managers managers) {
   }
 
   private ObjectNode revisions(Call call) {
-    Optional<List<StackRevision>> history = new StackRevisions(managers, call.variable("name")).history();
-    ObjectNode answer = new Entry().text("unavailable", history.isEmpty() ? StackRevisions.NEEDS_UPGRADE : "").json();
+    ObjectNode answer = new Entry().json();
     ArrayNode rows = answer.putArray("revisions");
-    history.orElse(List.of()).forEach(revision -> rows.add(json(revision)));
+    new StackRevisions(managers, call.variable("name")).history().forEach(revision -> rows.add(json(revision)));
     return answer;
   }
 

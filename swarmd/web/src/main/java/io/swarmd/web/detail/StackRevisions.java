@@ -1,7 +1,5 @@
 package io.swarmd.web.detail;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.swarmd.api.ListNetworksRequest;
 import io.swarmd.api.Network;
 import io.swarmd.api.ServiceSpec;
@@ -15,26 +13,16 @@ import io.swarmd.model.stack.RevisionText;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Reads the revisions of one stack. Managers check the user's rights. */
 public record StackRevisions(Managers managers, String stack) {
 
-  public static final String NEEDS_UPGRADE = "Stacks have revisions once all managers run release 0.6 or later.";
   private static final String HIDDEN = "(hidden)";
 
-  /** Oldest first; empty while a manager runs an earlier release. */
-  public Optional<List<StackRevision>> history() {
-    try {
-      return Optional.of(managers.stacks().getStackHistory(GetStackHistoryRequest.newBuilder().setStack(stack).build())
-          .getRevisionsList());
-    } catch (StatusRuntimeException failed) {
-      if (failed.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-        return Optional.empty();
-      }
-      throw failed;
-    }
+  /** Oldest first. */
+  public List<StackRevision> history() {
+    return managers.stacks().getStackHistory(GetStackHistoryRequest.newBuilder().setStack(stack).build()).getRevisionsList();
   }
 
   /**

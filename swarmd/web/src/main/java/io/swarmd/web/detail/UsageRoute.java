@@ -3,8 +3,6 @@ package io.swarmd.web.detail;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.swarmd.api.v1.HostUsage;
 import io.swarmd.api.v1.ListUsageRequest;
 import io.swarmd.api.v1.ListUsageResponse;
@@ -27,8 +25,8 @@ public record UsageRoute(Managers managers) {
     String service = call.text("service");
     String node = call.text("node");
     boolean ofOne = !service.isEmpty() || !node.isEmpty();
-    ListUsageResponse usage =
-        query(ListUsageRequest.newBuilder().setServiceId(service).setNodeId(node).setTasks(ofOne).setHistory(ofOne).build());
+    ListUsageResponse usage = managers.usage().listUsage(
+        ListUsageRequest.newBuilder().setServiceId(service).setNodeId(node).setTasks(ofOne).setHistory(ofOne).build());
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     byId(answer.putObject("services"), usage.getServicesList());
     byId(answer.putObject("nodes"), usage.getNodesList());
@@ -45,15 +43,6 @@ public record UsageRoute(Managers managers) {
     ObjectNode json = new Entry().number("memory", host.getMemoryBytes()).number("memoryTotal", host.getMemoryTotalBytes())
         .number("diskUsed", host.getDiskUsedBytes()).number("diskTotal", host.getDiskTotalBytes()).json();
     return host.hasCpus() ? json.put("cpus", host.getCpus()) : json;
-  }
-
-  private ListUsageResponse query(ListUsageRequest request) {
-    try {
-      return managers.usage().listUsage(request);
-    } catch (StatusRuntimeException refused) {
-      throw refused.getStatus().getCode() != Status.Code.UNIMPLEMENTED ? refused
-          : refused.getStatus().withDescription("the leader is of an earlier release").asRuntimeException();
-    }
   }
 
   private static void byId(ObjectNode json, List<UsageOf> all) {

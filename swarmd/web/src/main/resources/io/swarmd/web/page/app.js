@@ -26,11 +26,11 @@ import {openSearch} from './parts/search.js';
 
 /** @import {Page} from './data/types.js' */
 
-/** @type {Map<string, (name: string) => Page>} "events" and "names" are the URLs of release 0.4 */
+/** @type {Map<string, (name: string) => Page>} */
 const PAGES = new Map(Object.entries({
-  services: servicesPage, service: servicePage, stack: stackPage, task: taskPage, timeline: timelinePage, events: timelinePage,
+  services: servicesPage, service: servicePage, stack: stackPage, task: taskPage, timeline: timelinePage,
   logs: logsPage, nodes: nodesPage, node: nodePage, routes: routesPage, volumes: volumesPage, volume: volumePage,
-  networks: networksPage, secrets: secretsPage, names: secretsPage,
+  networks: networksPage, secrets: secretsPage,
 }));
 
 let shownObject = '';

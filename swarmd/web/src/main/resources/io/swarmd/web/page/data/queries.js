@@ -47,7 +47,7 @@ export function versionsOf(service) {
 
 /**
  * @param {string} stack
- * @returns {Resource<{revisions: Revision[], unavailable?: string}>} oldest first
+ * @returns {Resource<{revisions: Revision[]}>} oldest first
  */
 export function revisionsOf(stack) {
   return resource(`stacks/${encodeURIComponent(stack)}/revisions`, 2);

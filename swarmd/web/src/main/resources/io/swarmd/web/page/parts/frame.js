@@ -20,13 +20,13 @@ import {attempt, toastView} from './toast.js';
 const MENU = [
   {page: '', title: 'Overview', symbol: 'overview'},
   {page: 'services', title: 'Services', symbol: 'services', also: ['service', 'task']},
-  {page: 'timeline', title: 'Timeline', symbol: 'timeline', also: ['events']},
+  {page: 'timeline', title: 'Timeline', symbol: 'timeline'},
   {page: 'logs', title: 'Logs', symbol: 'logs'},
   {page: 'nodes', title: 'Nodes', symbol: 'nodes', also: ['node']},
   {page: 'routes', title: 'Routes', symbol: 'routes'},
   {page: 'volumes', title: 'Volumes', symbol: 'volumes', also: ['volume']},
   {page: 'networks', title: 'Networks', symbol: 'networks'},
-  {page: 'secrets', title: 'Secrets', symbol: 'secrets', also: ['names']},
+  {page: 'secrets', title: 'Secrets', symbol: 'secrets'},
 ];
 
 /** On a phone. */

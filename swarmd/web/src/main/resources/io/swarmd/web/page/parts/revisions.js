@@ -26,8 +26,8 @@ export function revisionsTab(stack) {
   const history = revisionsOf(stack);
   const kept = history.data?.revisions.filter(revision => revision.kept).map(revision => revision.number) ?? [];
   return html`${when(param('from'), () => diffCard(stack, kept))}
-    <div class="card">${loaded(history, ({revisions, unavailable}) =>
-      (revisions.length ? revisionTable(stack, revisions, kept) : emptyNote(unavailable ?? NO_REVISIONS)))}</div>`;
+    <div class="card">${loaded(history, ({revisions}) =>
+      (revisions.length ? revisionTable(stack, revisions, kept) : emptyNote(NO_REVISIONS)))}</div>`;
 }
 
 /**
