@@ -79,7 +79,7 @@ class StackVolumesTest {
   private List<ServiceSpec> plan(DeployStackRequest request, DeployStackResponse.Builder response) {
     Map<String, Service> stored = Maps.uniqueIndex(line.control.services, old -> old.getSpec().getAnnotations().getName());
     PlanMountsResponse mounts = MountPlan.response(
-        DeployRequests.specs(request).stream().map(spec -> planMounts(spec, stored)).toList(), answer.getNoHomes().isEmpty());
+        DeployRequests.specs(request).stream().map(spec -> planMounts(spec, stored)).toList(), _ -> false);
     List<ServiceSpec> specs = DeployRequests.withMounts(DeployRequests.specs(request), mounts);
     StackHomes homes = StackHomes.plan(request, specs, stored.values(), query ->
         HomePlan.of(query.toBuilder().clearHostDirectories().build(), stored, line.control.nodes, ask -> list(ask.build())));
@@ -151,11 +151,11 @@ class StackVolumesTest {
     return line.control.services.getFirst().getSpec();
   }
 
-  /** Runs the service on w1, as created by an earlier release. */
+  /** Runs the service on w1, without homes and generated mounts. */
   private void runs(String service) throws IOException {
-    answer.setNoHomes("homes are not available");
+    line.deploys.rules = (request, _) -> DeployRequests.specs(request);
     assertThat(deploy(service)).isZero();
-    answer.clearNoHomes();
+    line.deploys.rules = this::plan;
     line.control.services.replaceAll(stored -> stored.toBuilder().setId("db-id").build());
     volume("shop_data").addUsersBuilder().setServiceId("db-id").setServiceName("shop_db").addNodeIds("w1");
   }
@@ -235,11 +235,10 @@ class StackVolumesTest {
   @Test
   @Tag("compose-files-29")
   void warnsOfADirectoryWithoutAHomeOnSeveralNodes() throws IOException {
-    String service = "web: {image: nginx, volumes: ['./site:/site', '/etc/hosts:/h']}";
-    answer.setNoHomes("homes are not available");
+    String service = "web: {image: nginx, volumes: ['./site:/site', '/etc/hosts:/h'], deploy: {mode: global}}";
     assertThat(deploy(service)).isZero();
-    assertThat(line.err).isEqualTo("Warning: shop_web mounts " + directory.resolve("site")
-        + " from the node that runs the task: each node has its own data there\n");
+    assertThat(line.err).containsOnlyOnce("each node has its own data").contains("Warning: shop_web mounts "
+        + directory.resolve("site") + " from the node that runs the task: each node has its own data there\n");
 
     line.control.nodes.removeLast();
     assertThat(deploy(service)).isZero();

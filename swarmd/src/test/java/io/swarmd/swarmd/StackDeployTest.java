@@ -11,10 +11,8 @@ import com.sun.management.ThreadMXBean;
 import io.swarmd.api.Service;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.api.UpdateServiceRequest;
-import io.swarmd.api.v1.DeployPreparationGrpc;
 import io.swarmd.api.v1.DeployStackRequest;
 import io.swarmd.api.v1.DeployStackResponse.Outcome;
-import io.swarmd.api.v1.PrepareDeployRequest;
 import io.swarmd.api.v1.StacksGrpc;
 import io.swarmd.api.v1.UploadDataRequest;
 import io.swarmd.api.v1.User;
@@ -310,12 +308,6 @@ class StackDeployTest extends StackCommandsOnManager {
     } finally {
       swarmctl("access", "off", "--force");
     }
-  }
-
-  @Test
-  void clientOfTheSixthReleaseLearnsThatItCanSubmitARevision() {
-    assertThat(DeployPreparationGrpc.newBlockingStub(swarm.channel("m1")).prepareDeploy(PrepareDeployRequest.getDefaultInstance())
-        .getHasOlderManager()).isFalse();
   }
 
   @Test

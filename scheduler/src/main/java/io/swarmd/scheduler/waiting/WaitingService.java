@@ -3,8 +3,6 @@ package io.swarmd.scheduler.waiting;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Service;
-import io.swarmd.api.v1.AdviseOnServiceRequest;
-import io.swarmd.api.v1.AdviseOnServiceResponse;
 import io.swarmd.api.v1.ExplainTasksRequest;
 import io.swarmd.api.v1.ExplainTasksResponse;
 import io.swarmd.api.v1.PreviewDrainRequest;
@@ -54,15 +52,6 @@ public final class WaitingService extends WaitingGrpc.WaitingImplBase {
     } else {
       reads.respond(observer, (view, rights) -> explain(view, rights, request));
     }
-  }
-
-  @Override
-  public void adviseOnService(
-      AdviseOnServiceRequest request, StreamObserver<AdviseOnServiceResponse> observer) {
-    reads.respond(observer, (view, rights) -> AdviseOnServiceResponse.newBuilder().addAllWarnings(
-        view.get(Table.SERVICE, request.getServiceId()).filter(new VisibleObjects(view, rights)::sees)
-            .map(service -> advice(service, view)).orElse(List.of()))
-        .build());
   }
 
   /** Returns the warnings for a service that this leader has just stored. */

@@ -23,21 +23,31 @@ import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.Network;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.CreateHomesRequest;
+import io.swarmd.api.v1.CreateHomesResponse;
+import io.swarmd.api.v1.HomeGroup;
 import io.swarmd.api.v1.HostPath;
 import io.swarmd.api.v1.LocalVolumesCall;
 import io.swarmd.api.v1.NodeVolumes;
+import io.swarmd.api.v1.PlanHomesRequest;
+import io.swarmd.api.v1.PlanHomesResponse;
 import io.swarmd.api.v1.User;
 import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.controlapi.access.AccessCheck;
 import io.swarmd.controlapi.access.AccessService;
 import io.swarmd.controlapi.call.ManagerContext;
+import io.swarmd.controlapi.home.HomeRecords;
 import io.swarmd.controlapi.home.LocalVolumesService;
 import io.swarmd.controlapi.home.VolumeHomesService;
+import io.swarmd.controlapi.home.VolumeInventory;
 import io.swarmd.controlapi.service.StackMountsService;
 import io.swarmd.controlapi.watch.WatchService;
 import io.swarmd.identity.Caller;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.access.Rights;
 import io.swarmd.proto.CallingUser;
+import io.swarmd.store.access.StoredPolicy;
+import io.swarmd.store.access.VisibleObjects;
 import io.swarmd.store.fixture.GivenGroup;
 import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.simulated.StoreFixture;
@@ -46,6 +56,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
@@ -109,6 +120,20 @@ public final class ControlFixture implements AutoCloseable {
   public ControlFixture serving(Function<ManagerContext, List<BindableService>> services) {
     services.apply(new ManagerContext(environment, store.store(), managers, Runnable::run)).forEach(added::addService);
     return this;
+  }
+
+  /** Plans the homes of a deploy by the {@link #user}. */
+  PlanHomesResponse planHomes(PlanHomesRequest request) {
+    Rights rights = new StoredPolicy().rightsOf(Optional.ofNullable(user), store.view());
+    VolumeInventory inventory = new VolumeInventory(environment, store.store(), managers, this::askNodes, (_, _) -> "");
+    String managerId = managers.members().stream().filter(member -> member.raftId() == managers.ownRaftId())
+        .map(member -> member.nodeId()).findFirst().orElse("");
+    return inventory.planHomes(request, managerId, VisibleObjects.of(store.view(), rights), rights);
+  }
+
+  /** Creates homes as a deploy does. */
+  CreateHomesResponse createHomes(HomeGroup.Builder group) {
+    return store.update(HomeRecords.creation(CreateHomesRequest.newBuilder().addGroups(group).build(), store.view()));
   }
 
   private CompletableFuture<Map<String, NodeVolumes>> askNodes(List<String> nodeIds, LocalVolumesCall call) {

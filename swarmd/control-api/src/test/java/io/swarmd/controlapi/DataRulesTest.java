@@ -365,8 +365,8 @@ class DataRulesTest {
   }
 
   private PlanHomesResponse plan(ServiceSpec.Builder spec, String... orphans) {
-    return control.call(_ -> LocalVolumesGrpc.newFutureStub(control.channel).planHomes(PlanHomesRequest.newBuilder()
-        .setStack("shop").addServices(spec).addNames("shop_data").addAllOrphans(List.of(orphans)).build()));
+    return control.planHomes(PlanHomesRequest.newBuilder()
+        .setStack("shop").addServices(spec).addNames("shop_data").addAllOrphans(List.of(orphans)).build());
   }
 
   @Test

@@ -14,7 +14,6 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.v1.AccessPolicy;
-import io.swarmd.api.v1.CreateHomesRequest;
 import io.swarmd.api.v1.HomeGroup;
 import io.swarmd.api.v1.ImageDescription;
 import io.swarmd.api.v1.PlanMountsRequest;
@@ -23,7 +22,6 @@ import io.swarmd.api.v1.PullProgress;
 import io.swarmd.api.v1.StackMountsGrpc;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.User;
-import io.swarmd.api.v1.VolumeHomesGrpc;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.mount.DeclaredVolumes;
@@ -268,8 +266,7 @@ class GeneratedMountsTest {
   private ServiceSpec swarmctl(ServiceSpec file) {
     PlanMountsResponse plan = plan(file);
     ServiceSpec spec = new ServiceMounts(file).with(plan.getServices(0).getMountsList());
-    control.call(_ -> VolumeHomesGrpc.newFutureStub(control.channel).createHomes(
-        CreateHomesRequest.newBuilder().addGroups(HomeGroup.newBuilder().addAllNames(VolumeNames.of(spec))).build()));
+    control.createHomes(HomeGroup.newBuilder().addAllNames(VolumeNames.of(spec)));
     ServiceSpec written = stored().isEmpty() ? create(spec) : send(update(spec));
     warnings = plan.getWarningsList();
     return written;

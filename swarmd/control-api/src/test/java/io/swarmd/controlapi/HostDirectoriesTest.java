@@ -12,7 +12,6 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.AccessPolicy;
-import io.swarmd.api.v1.CreateHomesRequest;
 import io.swarmd.api.v1.HomeGroup;
 import io.swarmd.api.v1.HostPath;
 import io.swarmd.api.v1.ListLocalVolumesRequest;
@@ -113,7 +112,7 @@ class HostDirectoriesTest {
   }
 
   private PlanHomesResponse plan() {
-    return control.call(_ -> LocalVolumesGrpc.newFutureStub(control.channel).planHomes(request.build()));
+    return control.planHomes(request.build());
   }
 
   private PlannedHomes onlyGroup() {
@@ -129,8 +128,7 @@ class HostDirectoriesTest {
   }
 
   private void store(HomeGroup.Builder group) {
-    control.call(_ -> VolumeHomesGrpc.newFutureStub(control.channel)
-        .createHomes(CreateHomesRequest.newBuilder().addGroups(group).build()));
+    control.createHomes(group);
   }
 
   private Task run(ServiceSpec.Builder spec, String node) {

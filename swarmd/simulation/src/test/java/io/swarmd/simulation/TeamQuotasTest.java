@@ -16,7 +16,6 @@ import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.AccessPolicy;
-import io.swarmd.api.v1.AdviseOnServiceRequest;
 import io.swarmd.api.v1.ExplainTasksRequest;
 import io.swarmd.api.v1.Team;
 import io.swarmd.controlapi.ControlService;
@@ -306,12 +305,7 @@ class TeamQuotasTest {
   }
 
   private List<String> warnings(String name) {
-    List<String> warnings = new ArrayList<>();
-    new WaitingService(store(), Runnable::run).adviseOnService(
-        AdviseOnServiceRequest.newBuilder().setServiceId(service(name).getId()).build(),
-        answers.then(advice -> warnings.addAll(advice.getWarningsList())));
-    advance();
-    return warnings;
+    return new WaitingService(store(), Runnable::run).advice(service(name), view());
   }
 
   private List<String> explanations(String name) {

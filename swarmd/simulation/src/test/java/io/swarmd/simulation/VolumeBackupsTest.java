@@ -539,7 +539,7 @@ class VolumeBackupsTest {
         .setSource("data").setTarget("/data").getVolumeOptionsBuilder().putLabels(BackupLabels.SCHEDULE, "@every 10m")
         .putAllLabels(labels);
     SimulatedManager leader = cluster.leader().orElseThrow();
-    leader.homes().orElseThrow().createHomes(CreateHomesRequest.newBuilder().addGroups(HomeGroup.newBuilder().addNames("data"))
+    leader.createHomes(CreateHomesRequest.newBuilder().addGroups(HomeGroup.newBuilder().addNames("data"))
         .build(), answers.then(_ -> leader.control().orElseThrow()
             .createService(CreateServiceRequest.newBuilder().setSpec(spec).build(), answers.then(_ -> { }))));
     advance(SETTLE_TIME);

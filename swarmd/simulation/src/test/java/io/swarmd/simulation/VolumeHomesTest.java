@@ -473,7 +473,8 @@ class VolumeHomesTest {
     List<ServiceSpec> specs = Stream.of(services).map(ServiceSpec.Builder::build).toList();
     CreateHomesRequest.Builder request = CreateHomesRequest.newBuilder();
     VolumeNames.groups(specs, _ -> true).forEach(names -> request.addGroupsBuilder().addAllNames(names).addAllUsers(specs));
-    homes().createHomes(request.build(), answers.then(_ -> Stream.of(services).forEach(this::create)));
+    cluster.leader().orElseThrow().createHomes(request.build(),
+        answers.then(_ -> Stream.of(services).forEach(this::create)));
     advance(SETTLE_TIME);
   }
 

@@ -81,7 +81,6 @@ import io.swarmd.swarmd.metrics.SwarmTally;
 import io.swarmd.swarmd.migration.StoreMigration;
 import io.swarmd.swarmd.migration.StoreMigrator;
 import io.swarmd.swarmd.release.ReleaseService;
-import io.swarmd.swarmd.remote.DeployPreparationService;
 import io.swarmd.swarmd.remote.ManagerNodeService;
 import io.swarmd.swarmd.repair.StoreRecovery;
 import io.swarmd.swarmd.replica.ReplicaService;
@@ -256,8 +255,7 @@ public final class Manager implements AutoCloseable {
     BindableService node = new ManagerNodeService(store, settings.identity().current().nodeId(),
         settings.directory().certificates().certificatePath(), new ImageLoader(settings.engine()));
     ServerInterceptor proxy = new LeaderProxy(Port.CONTROL_SOCKET, loops, store, raft.group(), links);
-    return Stream.of(parts.services(), connections.services(), auditServices, volumeServices,
-            ServerReflection.services(), List.of(new DeployPreparationService(store)),
+    return Stream.of(parts.services(), connections.services(), auditServices, volumeServices, ServerReflection.services(),
             List.of(localHealth, node, new ReplicaService(store::replicated, store::leading)))
         .flatMap(List::stream)
         .<BindableService>map(service -> intercepted(proxy, service)).toList();

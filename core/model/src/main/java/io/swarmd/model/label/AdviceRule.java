@@ -8,9 +8,6 @@ import io.swarmd.model.engine.EngineNeed;
 import io.swarmd.model.resource.Available;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.ExecJob;
-import java.util.List;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Decides which services get advice. Advice reads all nodes, so plain services get none. */
 public final class AdviceRule {
@@ -19,15 +16,6 @@ public final class AdviceRule {
   private static final String SWARM_CRONJOB = "swarm.cronjob.enable";
 
   private AdviceRule() {}
-
-  /**
-   * Returns the warnings for a service whose leader is of an earlier release, and so sent none with its response.
-   *
-   * @param query calls {@code AdviseOnService}
-   */
-  public static List<String> withOlderLeader(ServiceSpec spec, Supplier<List<String>> query) {
-    return Stream.concat(LabelWarnings.of(spec).stream(), concerns(spec) ? query.get().stream() : Stream.empty()).toList();
-  }
 
   /** Whether the service uses features that nodes may lack or not understand. */
   public static boolean concerns(ServiceSpec spec) {

@@ -14,17 +14,12 @@ import java.util.function.Predicate;
  */
 public record MountPlan(ServiceSpec requested, Optional<ServiceSpec> stored, List<String> homes, DeclaredVolumes image) {
 
-  /** @param supportsHomes whether all managers do; otherwise no new volumes are generated */
-  public static PlanMountsResponse response(List<MountPlan> services, boolean supportsHomes) {
-    return response(services, supportsHomes, _ -> false);
-  }
-
-  /** For a caller who will have the images of the pullable services pulled. */
-  public static PlanMountsResponse response(List<MountPlan> services, boolean supportsHomes, Predicate<MountPlan> isPullable) {
+  /** @param isPullable whether the caller will have the service's image pulled */
+  public static PlanMountsResponse response(List<MountPlan> services, Predicate<MountPlan> isPullable) {
     PlanMountsResponse.Builder response = PlanMountsResponse.newBuilder();
     for (MountPlan plan : services) {
       GeneratedMounts mounts = new GeneratedMounts(plan.requested, plan.stored, plan.homes);
-      ServiceSpec completed = supportsHomes ? mounts.generated(plan.image) : mounts.preserved();
+      ServiceSpec completed = mounts.generated(plan.image);
       response.addServicesBuilder().addAllMounts(new ServiceMounts(completed).all()).setPullable(isPullable.test(plan));
       response.addAllWarnings(new MountWarnings(plan.requested, completed).ofDeploy(plan.image, plan.stored.isEmpty()));
     }

@@ -27,7 +27,6 @@ public enum ReasonCode {
   SOURCE_NODE_FAILED("node ", String::startsWith),
   // Only read in errors of earlier releases.
   OVER_QUOTA("quota", String::contains),
-  LOCAL_VOLUMES_UNKNOWN("ListLocalVolumes: that is for admins", String::endsWith),
   // Statuses of tasks.
   WAITING("waits", String::startsWith),
   HELD_BY_BACKUP("waits for the backup of volume ", String::startsWith),

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/** Reads the request of a deploy, for managers and for the client that stands in for older ones. Pure. */
+/** Reads the request of a deploy. Pure. */
 public final class DeployRequests {
 
   /** How much new data of secrets and configs the leader holds for deploys that are not stored yet. */

@@ -63,11 +63,6 @@ public record StackHomes(DeployStackRequest request, List<ServiceSpec> services,
       services.forEach(spec -> mounts(spec).filter(mount -> isOnEachNode(mount, spec)).forEach(mount -> warnings.add(
           spec.getAnnotations().getName() + " mounts " + mount.getSource()
               + " from the node that runs the task: each node has its own data there")));
-      List<String> volumes = services.stream().flatMap(spec -> VolumeNames.of(spec).stream())
-          .filter(name -> !VolumeNames.isDirectory(name)).distinct().toList();
-      if (!plan.getNoHomes().isEmpty() && !volumes.isEmpty()) {
-        warnings.add("tasks may start on a node that lacks the data of " + String.join(", ", volumes) + ": " + plan.getNoHomes());
-      }
     }
     warnings.addAll(plan.getErrorsCount() == 0 ? plan.getWarningsList() : List.of());
     return warnings;
@@ -75,8 +70,8 @@ public record StackHomes(DeployStackRequest request, List<ServiceSpec> services,
 
   /** Paths next to the Compose file exist on one machine only. Where they get no home, the tasks may run on others. */
   private boolean isOnEachNode(Mount mount, ServiceSpec spec) {
-    boolean getsHome = plan.getNoHomes().isEmpty() && VolumeNames.followsHome(mount, spec);
-    return isInProject(request, mount) && !mount.getReadonly() && !VolumeNames.hasOptedOut(mount, spec) && !getsHome;
+    return isInProject(request, mount) && !mount.getReadonly() && !VolumeNames.hasOptedOut(mount, spec)
+        && !VolumeNames.followsHome(mount, spec);
   }
 
   /** The new homes. Store them before the services, or their first tasks go to any node. */

@@ -83,10 +83,7 @@ public final class HomePlan {
   }
 
   private PlanHomesResponse plan() {
-    PlanHomesResponse.Builder plan = PlanHomesResponse.newBuilder().setNoHomes(response.getNoHomes());
-    if (!response.getNoHomes().isEmpty()) {
-      return plan.build();
-    }
+    PlanHomesResponse.Builder plan = PlanHomesResponse.newBuilder();
     response.getVolumesList().forEach(this::checkCopies);
     response.getVolumesList().stream().filter(this::isUnusable).forEach(volume -> {
       (getsNewUser(volume) ? errors : warnings).add(volume.getProblem());

@@ -23,7 +23,6 @@ class ReasonCodeTest {
         OUTCOME_UNKNOWN [outcome unknown: ]
         SOURCE_NODE_FAILED [node ]
         OVER_QUOTA [quota]
-        LOCAL_VOLUMES_UNKNOWN [ListLocalVolumes: that is for admins]
         WAITING [waits]
         HELD_BY_BACKUP [waits for the backup of volume ]
         HELD_BY_RESTORE [waits for the restore of volume ]

@@ -99,7 +99,7 @@ public final class DryRunDeployment {
       response.getObjectsBuilderList().stream().filter(tested -> tested.getKind().equals(Table.SERVICE.name()))
           .forEach(tested -> named(Table.SERVICE, tested.getName()).ifPresent(service -> checkRoutes(service, before, tested)));
     }
-    return response.setFreesPorts(true).build();
+    return response.build();
   }
 
   private void checkRoutes(Service service, StoreView before, TestedObject.Builder tested) {

@@ -37,15 +37,14 @@ public enum RequiredRole {
       MEMBER docker.swarmkit.v1.Logs SubscribeLogs
       ANY_ROLE swarmd.v1.TaskConnections FindTask
       MEMBER swarmd.v1.TaskConnections Connect
-      ANY_ROLE swarmd.v1.Waiting ExplainTasks AdviseOnService
+      ANY_ROLE swarmd.v1.Waiting ExplainTasks
       VIEWER swarmd.v1.Waiting PreviewDrain
       ANY_ROLE swarmd.v1.Capacity ListNodeCapacities
       ANY_ROLE swarmd.v1.Usage ListUsage
       ANY_ROLE swarmd.v1.History ListEvents ListUsageHistory
       ANY_ROLE swarmd.v1.LocalVolumes ListLocalVolumes
-      MEMBER swarmd.v1.LocalVolumes PlanHomes
       VIEWER swarmd.v1.LocalVolumes PlanDrain
-      MEMBER swarmd.v1.VolumeHomes CreateHomes SetHome RemoveLocalVolume
+      MEMBER swarmd.v1.VolumeHomes SetHome RemoveLocalVolume
       OPERATOR swarmd.v1.VolumeHomes MoveHomes DrainNodes
       ANY_ROLE swarmd.v1.BackupTargets ListBackupTargets
       MEMBER swarmd.v1.BackupTargets AddBackupTarget RemoveBackupTarget
@@ -66,7 +65,6 @@ public enum RequiredRole {
       ANY_ROLE swarmd.v1.ManagerNode Identify
       MEMBER swarmd.v1.ManagerNode UploadImage UploadDirectory
       MEMBER swarmd.v1.Stacks DeployStack UploadData ApplyStack RollBackStack DiffStack ExtendDeploy
-      MEMBER swarmd.v1.DeployPreparation PrepareDeploy
       ANY_ROLE swarmd.v1.Stacks GetStackHistory
       MEMBER swarmd.v1.StackMounts PlanMounts
       MEMBER swarmd.v1.Access TestDeployment

@@ -6,8 +6,6 @@ import io.swarmd.api.v1.ListLocalVolumesResponse;
 import io.swarmd.api.v1.LocalVolumesGrpc;
 import io.swarmd.api.v1.PlanDrainRequest;
 import io.swarmd.api.v1.PlanDrainResponse;
-import io.swarmd.api.v1.PlanHomesRequest;
-import io.swarmd.api.v1.PlanHomesResponse;
 import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.node.Nodes;
@@ -44,14 +42,6 @@ public final class LocalVolumesService extends LocalVolumesGrpc.LocalVolumesImpl
       VolumeHomesService.checkNames(request.getNamesList());
       Optional<User> user = CallingUser.current();
       return view -> inventory.list(request, view, policy.rightsOf(user, store.view()));
-    });
-  }
-
-  @Override
-  public void planHomes(PlanHomesRequest request, StreamObserver<PlanHomesResponse> observer) {
-    calls.read(observer, () -> {
-      Optional<User> user = CallingUser.current();
-      return view -> inventory.planHomes(request, inventory.ownNodeId(), view, policy.rightsOf(user, store.view()));
     });
   }
 

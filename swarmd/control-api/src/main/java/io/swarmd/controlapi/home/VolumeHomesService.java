@@ -5,8 +5,6 @@ import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.api.v1.CreateHomesRequest;
-import io.swarmd.api.v1.CreateHomesResponse;
 import io.swarmd.api.v1.DrainNodesRequest;
 import io.swarmd.api.v1.DrainNodesResponse;
 import io.swarmd.api.v1.LocalVolumesCall;
@@ -47,7 +45,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
-/** Creates, changes and removes the homes of local volumes, on the leader. Members do so for those of their stacks. */
+/** Changes and removes the homes of local volumes, on the leader. Members do so for those of their stacks. */
 public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBase {
 
   /** One transaction writes them all. */
@@ -84,14 +82,6 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
     names.stream().filter(name -> !rights.owns(VolumeNames.owner(name))).findFirst().ifPresent(name -> {
       throw Refusal.denied(user.orElseThrow(), "change " + VolumeNames.describe(name)
           + ": it does not belong to any of their teams' stacks");
-    });
-  }
-
-  @Override
-  public void createHomes(CreateHomesRequest request, StreamObserver<CreateHomesResponse> observer) {
-    calls.writeWithSnapshot(observer, () -> {
-      checkOwn(request.getGroupsList().stream().flatMap(group -> group.getNamesList().stream()).toList());
-      return _ -> HomeRecords.creation(request, store.view());
     });
   }
 

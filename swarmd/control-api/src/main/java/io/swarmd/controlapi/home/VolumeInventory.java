@@ -72,7 +72,7 @@ public record VolumeInventory(Environment environment, Store store, ManagerGroup
         .collect(Collectors.toMap(Table.SERVICE::objectName, service -> service));
   }
 
-  String ownNodeId() {
+  private String ownNodeId() {
     return managers.members().stream().filter(member -> member.raftId() == managers.ownRaftId()).findFirst()
         .map(ManagerGroup.Member::nodeId).orElse("");
   }

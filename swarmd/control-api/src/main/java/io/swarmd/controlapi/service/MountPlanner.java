@@ -69,7 +69,7 @@ public final class MountPlanner {
     plans.stream().flatMap(plan -> plan.rejection().stream()).findFirst().ifPresent(reason -> {
       throw Refusal.failedPrecondition(reason);
     });
-    PlanMountsResponse.Builder response = MountPlan.response(plans, true, plan -> puller(plan).isPresent()).toBuilder();
+    PlanMountsResponse.Builder response = MountPlan.response(plans, plan -> puller(plan).isPresent()).toBuilder();
     Map<Integer, CompletableFuture<PullProgress>> pulls = new HashMap<>();
     IntStream.range(0, request.getPull() ? plans.size() : 0).forEach(at -> puller(plans.get(at))
         .ifPresent(nodeId -> pulls.put(at, images.pull(plans.get(at).requested(), nodeId))));

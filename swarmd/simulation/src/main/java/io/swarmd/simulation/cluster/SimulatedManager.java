@@ -5,6 +5,8 @@ import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.IssueNodeCertificateRequest;
 import io.swarmd.api.IssueNodeCertificateResponse;
+import io.swarmd.api.v1.CreateHomesRequest;
+import io.swarmd.api.v1.CreateHomesResponse;
 import io.swarmd.api.v1.FailedPage;
 import io.swarmd.backups.swarm.BackupKeepers;
 import io.swarmd.backups.volume.BackupNodes;
@@ -12,7 +14,9 @@ import io.swarmd.backups.volume.SnapshotLister;
 import io.swarmd.backups.volume.VolumeBackupsService;
 import io.swarmd.ca.service.NodeCertificateService;
 import io.swarmd.controlapi.ControlService;
+import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.ManagerContext;
+import io.swarmd.controlapi.home.HomeRecords;
 import io.swarmd.controlapi.home.VolumeHomesService;
 import io.swarmd.controlapi.home.VolumeNodes;
 import io.swarmd.dispatcher.Dispatcher;
@@ -204,6 +208,13 @@ public final class SimulatedManager {
   public Optional<VolumeHomesService> homes() {
     return running.map(now -> new VolumeHomesService(now.process(), observer.storeOf("control-api", now.store()), members,
         Runnable::run, (_, _) -> CompletableFuture.completedFuture(Map.of())));
+  }
+
+  /** Creates homes as a deploy does before it writes its services. */
+  public void createHomes(CreateHomesRequest request, StreamObserver<CreateHomesResponse> client) {
+    Store store = observer.storeOf("control-api", running.orElseThrow().store());
+    new Calls(running.orElseThrow().process(), store, members, Runnable::run)
+        .writeWithSnapshot(client, () -> _ -> HomeRecords.creation(request, store.view()));
   }
 
   /** Sets the node-side handler of backup calls; takes effect at the next start. */

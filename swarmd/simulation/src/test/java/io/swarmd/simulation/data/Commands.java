@@ -43,11 +43,11 @@ record Commands(DataSwarm swarm, Set<Protection> disabled) {
   void createHomes() {
     CreateHomesRequest.Builder request = CreateHomesRequest.newBuilder();
     Stream.of(App.DATABASE, App.SEARCH).forEach(app -> request.addGroupsBuilder().addNames(app.volume()));
-    swarm.call(homes()::createHomes, request.build());
+    swarm.call(swarm.leader()::createHomes, request.build());
   }
 
   void createHomes(List<String> together) {
-    swarm.call(homes()::createHomes,
+    swarm.call(swarm.leader()::createHomes,
         CreateHomesRequest.newBuilder().addGroups(HomeGroup.newBuilder().addAllNames(together)).build());
   }
 
