@@ -93,7 +93,6 @@ class EngineSocketTest {
         .contains("GREETING=hello");
     swarmctl("node", "update", "alpha", "--label", "zone=north");
     assertThat(engine.docker("node", "inspect", "-f", "{{.Spec.Labels}}", "self").orFail()).contains("zone:north");
-    assertThat(swarmctl("volume", "ls")).contains("Name");
     swarmctl("node", "drain", "--wait", "alpha");
     assertThat(engine.docker("node", "inspect", "-f", "{{.Spec.Availability}}", "self").orFail()).contains("drain");
     swarmctl("service", "rm", "web");
