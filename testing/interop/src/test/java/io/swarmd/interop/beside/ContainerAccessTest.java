@@ -12,7 +12,6 @@ import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.interop.stack.Shop;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.testtools.engine.Daemon;
-import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.Machine;
 import io.swarmd.testtools.engine.Output;
 import io.swarmd.testtools.program.BuiltProgram;

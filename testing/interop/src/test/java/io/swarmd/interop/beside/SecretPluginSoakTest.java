@@ -9,7 +9,6 @@ import io.swarmd.interop.Swarmd;
 import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.interop.fixture.PythonImage;
 import io.swarmd.interop.fixture.TaskExecutor;
-import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.Machine;
 import java.io.IOException;
 import java.nio.file.Files;

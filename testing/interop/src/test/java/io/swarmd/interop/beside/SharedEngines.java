@@ -4,7 +4,6 @@ import io.swarmd.interop.SharedSwarmExtension;
 import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.interop.fixture.SwarmBuilder;
 import io.swarmd.interop.fixture.TaskExecutor;
-import io.swarmd.testtools.engine.Engine;
 import java.io.IOException;
 import java.util.List;
 

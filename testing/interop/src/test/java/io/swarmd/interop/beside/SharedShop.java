@@ -5,7 +5,6 @@ import io.swarmd.interop.fixture.MachineSwarm;
 import io.swarmd.interop.fixture.PythonImage;
 import io.swarmd.interop.fixture.TaskExecutor;
 import io.swarmd.interop.stack.Shop;
-import io.swarmd.testtools.engine.Engine;
 import java.io.IOException;
 import java.util.List;
 
