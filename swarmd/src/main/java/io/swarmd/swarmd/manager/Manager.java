@@ -80,6 +80,7 @@ import io.swarmd.swarmd.metrics.SwarmCollector.ManagerState;
 import io.swarmd.swarmd.metrics.SwarmTally;
 import io.swarmd.swarmd.migration.StoreMigration;
 import io.swarmd.swarmd.migration.StoreMigrator;
+import io.swarmd.swarmd.release.ReleaseCheck;
 import io.swarmd.swarmd.release.ReleaseService;
 import io.swarmd.swarmd.remote.ManagerNodeService;
 import io.swarmd.swarmd.repair.StoreRecovery;
@@ -159,6 +160,7 @@ public final class Manager implements AutoCloseable {
       raft.beforeStoring(audit::sync);
       store = undo.keep(
           LocalStore.start(storeLoops, new WatchedLog(raft.log(), settings.failed()), metrics, StoreLimits.DEFAULT, audit));
+      ReleaseCheck.requireSwarmsRelease(store.view());
       // A manager that missed a new key fetches it for the first entry that is encrypted with it.
       settings.keys().onNewKey(store::appendEmptyEntry);
       raft.timeSnapshots(took -> metrics.time("swarm_raft_snapshot_latency_seconds", took));

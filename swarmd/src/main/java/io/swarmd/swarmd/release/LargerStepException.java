@@ -1,6 +1,6 @@
 package io.swarmd.swarmd.release;
 
-/** A running manager is more than one release away. The message says what to install. */
+/** The swarm is too many releases away from this program. The message says what to install. */
 public final class LargerStepException extends RuntimeException {
 
   /** {@code EX_CONFIG}. The packages' systemd unit does not restart after it. */

@@ -20,6 +20,8 @@ import io.swarmd.identity.certificate.RootCertificates;
 import io.swarmd.identity.transport.CallAnswer;
 import io.swarmd.identity.transport.NodeChannels;
 import io.swarmd.model.release.Release;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.release.SwarmRelease;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -65,6 +67,19 @@ public record ReleaseCheck(RootCertificates roots, Duration timeout) {
         .thenAccept(release -> release.flatMap(ReleaseCheck::refusal).ifPresent(reason -> {
           throw new LargerStepException("the manager at " + address + " " + reason);
         }));
+  }
+
+  /**
+   * A downgraded manager would ignore what later ones have stored.
+   *
+   * @throws LargerStepException if the state of this manager has a later release than its program
+   */
+  public static void requireSwarmsRelease(StoreView stored) {
+    Release swarm = SwarmRelease.of(stored);
+    if (Release.CURRENT.isBefore(swarm)) {
+      throw new LargerStepException("this swarm was upgraded to " + swarm + ", and this manager runs " + Release.CURRENT
+          + ": install " + swarm + ", or downgrade by restoring a backup of " + Release.CURRENT);
+    }
   }
 
   private static Optional<String> refusal(Release manager) {

@@ -1,10 +1,12 @@
 package io.swarmd.swarmd.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
+import io.swarmd.api.Extension;
 import io.swarmd.api.v1.PolicyEnforcementGrpc;
 import io.swarmd.api.v1.ReplicaGrpc;
 import io.swarmd.identity.Role;
@@ -16,6 +18,8 @@ import io.swarmd.identity.certificate.NodeSubject;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.identity.transport.RemoteApi;
 import io.swarmd.model.release.Release;
+import io.swarmd.store.release.SwarmRelease;
+import io.swarmd.store.state.StoreState;
 import io.swarmd.testtools.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -116,5 +120,16 @@ class ReleaseCheckTest {
       ReleaseCheck check = new ReleaseCheck(authority.roots(), Duration.ofMillis(50));
       assertThat(check.require(List.of("127.0.0.1:" + frozen.getLocalPort()))).succeedsWithin(TIMEOUT);
     }
+  }
+
+  @Test
+  void aManagerDoesNotStartOnTheStateOfALaterRelease() {
+    Release next = new Release(Release.CURRENT.number() + 1);
+    Extension.Builder raised = SwarmRelease.current().toBuilder();
+    raised.getAnnotationsBuilder().putLabels("release", Integer.toString(next.number()));
+
+    ReleaseCheck.requireSwarmsRelease(StoreState.of(SwarmRelease.current()));
+    assertThatThrownBy(() -> ReleaseCheck.requireSwarmsRelease(StoreState.of(raised.build())))
+        .isInstanceOf(LargerStepException.class).hasMessageStartingWith("this swarm was upgraded to " + next);
   }
 }

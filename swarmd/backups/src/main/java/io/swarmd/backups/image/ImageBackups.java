@@ -172,8 +172,8 @@ public final class ImageBackups extends Reconciler<String> {
     Node node = candidates.stream().filter(ImageBackups::isAble).findFirst().orElse(candidates.getFirst());
     ImageBackup.Builder begun = backup.toBuilder().setTriedAt(WireTime.timestamp(now));
     BackedUpVolumes.inability(node).ifPresentOrElse(begun::setError,
-        () -> begun.getRunBuilder().setId(now.toString()).setStep(step)
-        .setNodeId(node.getId()).getPlanBuilder().setTarget(backup.getTarget()));
+        () -> begun.getRunBuilder().setId(now.toString()).setStep(step).setNodeId(node.getId())
+            .getPlanBuilder().setTarget(backup.getTarget()));
     return begun.build();
   }
 
