@@ -114,11 +114,15 @@ class StackDeploymentTest {
   void refusedWhileAManagerRunsThePreviousRelease() throws IOException {
     Node.Builder manager = Node.newBuilder().setRole(NodeRole.MANAGER);
     manager.getDescriptionBuilder().setHostname("m1").setCanManage(true).setRelease(Release.PREVIOUS.number());
+    manager.getManagerStatusBuilder().setRaftId(1);
     line.control.nodes.add(manager.build());
 
     assertThat(line.run("stack", "deploy", "-d", "-c", file("web: {image: nginx}"), "shop")).isEqualTo(255);
     assertThat(line.err).contains("finish the upgrade of m1 (" + Release.PREVIOUS + ")");
     assertThat(line.control.changes).isEmpty();
+
+    line.control.nodes.set(0, manager.clearManagerStatus().build());
+    assertThat(deployed("web: {image: nginx}")).as("a manager that a restore has left behind does not matter").isNotNull();
 
     line.control.nodes.set(0, manager.setRole(NodeRole.WORKER).build());
     assertThat(deployed("web: {image: nginx}")).as("an older worker does not matter").isNotNull();

@@ -46,6 +46,7 @@ class UnfinishedUpgradeTest {
   private void setRelease(Release release) {
     Node.Builder manager = Node.newBuilder().setId("m1").setRole(NodeRole.MANAGER);
     manager.getDescriptionBuilder().setHostname("m1").setCanManage(true).setRelease(release.number());
+    manager.getManagerStatusBuilder().setRaftId(1);
     line.control.nodes.clear();
     line.control.nodes.add(manager.build());
   }

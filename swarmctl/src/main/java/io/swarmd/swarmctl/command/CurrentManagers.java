@@ -3,7 +3,6 @@ package io.swarmd.swarmctl.command;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.swarmd.api.Node;
-import io.swarmd.api.NodeRole;
 import io.swarmd.model.release.UnfinishedUpgrade;
 import java.util.List;
 
@@ -44,7 +43,8 @@ public final class CurrentManagers {
 
   /** @param operation such as "a stack deploy" */
   public void requireFor(String operation) {
-    List<Node> managers = nodes().stream().filter(node -> node.getRole() == NodeRole.MANAGER).toList();
+    // As for the leader, only Raft's members count: a restored backup still lists the lost managers.
+    List<Node> managers = nodes().stream().filter(Node::hasManagerStatus).toList();
     UnfinishedUpgrade.refusal(operation, managers).ifPresent(refusal -> {
       throw new CommandException(refusal);
     });
