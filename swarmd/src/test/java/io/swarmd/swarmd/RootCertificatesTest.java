@@ -2,7 +2,6 @@ package io.swarmd.swarmd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarmd.api.Cluster;
 import io.swarmd.dockerapi.swarm.NodeLife.State;
 import io.swarmd.identity.certificate.CertificateAuthority;
 import java.io.IOException;

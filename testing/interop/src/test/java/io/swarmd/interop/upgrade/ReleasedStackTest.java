@@ -240,7 +240,9 @@ class ReleasedStackTest {
 
   private void assertContents(Release release) throws IOException, GeneralSecurityException {
     Node node = all(Node.class).findFirst().orElseThrow();
-    assertThat(Release.versionOf(node.getDescription())).startsWith(release + ".2");
+    assertThat(node.getDescription().getRelease()).isEqualTo(release.number());
+    // Builds of 0.4 reported 0.1.DATE.TIME.
+    assertThat(node.getDescription().getVersion()).startsWith((release.number() == 4 ? "0.1" : release) + ".2");
     assertHomes(release, node);
     assertThat(objects).noneMatch(InternalRecord::isUnreadable);
     assertRoutes(release);
