@@ -88,7 +88,7 @@ public final class FileMigrator {
     try {
       DurableFile.write(record, (String.join("\n", finished) + "\n").getBytes(StandardCharsets.UTF_8), DurableFile.PRIVATE);
     } catch (IOException failed) {
-      log.warn("cannot write {}: {}", record, FailureMessage.of(failed));
+      log.warn("cannot record the finished migrations in {}: {}", record, FailureMessage.of(failed));
     }
   }
 }

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The manual describes today's product. Only the pages on upgrades compare releases. */
 class OneProductTest {
 
-  private static final List<Path> ON_UPGRADES =
-      List.of(Checkout.file("docs/operate/upgrade.md"), Checkout.file("docs/internals/store.md"));
+  private static final List<Path> ON_UPGRADES = List.of(Checkout.file("docs/operate/upgrade.md"),
+      Checkout.file("docs/internals/store.md"), Checkout.file("docs/internals/migrations.md"));
   private static final String VERSIONS = Stream.concat(Release.released().stream(), Stream.of(Release.CURRENT))
       .map(release -> Pattern.quote(release.toString())).collect(joining("|"));
   private static final Pattern COMPARISON = Pattern.compile("(?i)(?<![\\w.])(" + VERSIONS + ")(?!\\w|\\.\\d)"
