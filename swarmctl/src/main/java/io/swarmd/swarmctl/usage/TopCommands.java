@@ -1,7 +1,6 @@
 package io.swarmd.swarmctl.usage;
 
 import com.google.protobuf.Message;
-import io.grpc.Status;
 import io.swarmd.api.ListServiceStatusesResponse.ServiceStatus;
 import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Node;
