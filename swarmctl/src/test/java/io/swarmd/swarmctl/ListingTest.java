@@ -56,19 +56,20 @@ class ListingTest {
 
   @Test
   void versionsAreShownWhileTheyDiffer() {
-    line.control.nodes.add(swarmd("n3", "0.5.20270105.080000"));
+    line.control.nodes.add(swarmd("n3", 5, "0.5.20270105.080000"));
     assertThat(line.shows("node", "ls")).as("Engines have no version of swarmd").doesNotContain("Version");
 
-    line.control.nodes.add(swarmd("n4", ""));
+    line.control.nodes.add(swarmd("n4", 0, ""));
     assertThat(line.shows("node", "ls").lines().map(String::strip)).satisfiesExactly(
         titles -> assertThat(titles).endsWith("Manager Status  Version"), _ -> { },
         engine -> assertThat(engine).endsWith("ACTIVE"), engine -> assertThat(engine).endsWith("ACTIVE"),
-        upgraded -> assertThat(upgraded).endsWith(" 0.5.20270105.080000"), old -> assertThat(old).endsWith(" 0.3"));
+        upgraded -> assertThat(upgraded).endsWith(" 0.5.20270105.080000"),
+        old -> assertThat(old).endsWith(" before 0.4"));
   }
 
-  private static Node swarmd(String id, String version) {
+  private static Node swarmd(String id, int release, String version) {
     Node.Builder node = node(id, id, NodeStatus.State.READY).toBuilder();
-    node.getDescriptionBuilder().setCanManage(true).setKnowsTeams(true).setVersion(version);
+    node.getDescriptionBuilder().setCanManage(true).setRelease(release).setVersion(version);
     return node.build();
   }
 
