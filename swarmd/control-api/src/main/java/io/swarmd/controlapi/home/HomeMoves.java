@@ -104,7 +104,7 @@ public final class HomeMoves {
   private static Optional<StatusRuntimeException> obstacle(List<String> leaving, List<ServiceSpec> users, Node source,
       Map<String, String> paths, StoreView view) {
     for (String name : leaving) {
-      Optional<String> reason = paths.containsKey(name) ? pathObstacle(name, source, paths, view) : optionObstacle(name, users);
+      Optional<String> reason = paths.containsKey(name) ? pathObstacle(name, source, paths) : optionObstacle(name, users);
       if (reason.isPresent()) {
         return Optional.of(cannotMove(name, reason.get()
             + ". Stop its services, copy it yourself, and run \"swarmctl volume home " + name + " NODE\""));
@@ -119,7 +119,7 @@ public final class HomeMoves {
     return hasOptions ? Optional.of("its driver options bind no directory") : Optional.empty();
   }
 
-  private static Optional<String> pathObstacle(String name, Node source, Map<String, String> paths, StoreView view) {
+  private static Optional<String> pathObstacle(String name, Node source, Map<String, String> paths) {
     if (Release.isTooOld(source)) {
       return Optional.of("its node needs an upgrade of swarmd");
     }
