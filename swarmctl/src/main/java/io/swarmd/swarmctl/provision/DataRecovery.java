@@ -64,7 +64,7 @@ record DataRecovery(Invocation manager, LostNodesRequest request) {
     Map<String, Long> desired = new HashMap<>();
     RunningServices.read(manager).byName().forEach((name, count) -> desired.put(name, count.desired()));
     leftOut.forEach(desired::remove);
-    ServiceRecovery recovery = new ServiceRecovery(desired, manager.nanos());
+    ServiceRecovery recovery = new ServiceRecovery(desired, 0, manager.nanos());
     return Polling.untilNone(manager, START_TIMEOUT, POLL_INTERVAL, () -> {
       recovery.observe(RunningServices.read(manager), manager.nanos());
       return Optional.of(String.join(", ", recovery.pending(manager.nanos()))).filter(names -> !names.isEmpty());

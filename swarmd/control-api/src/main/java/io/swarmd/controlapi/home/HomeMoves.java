@@ -56,7 +56,7 @@ public final class HomeMoves {
       }
       List<ServiceSpec> users = PlacementGroup.withPeers(specs, spec -> !Collections.disjoint(VolumeNames.of(spec), group));
       checkSource(source, leaving);
-      Optional<StatusRuntimeException> obstacle = obstacle(leaving, users, source, paths, view);
+      Optional<StatusRuntimeException> obstacle = obstacle(leaving, users, source, paths);
       if (obstacle.isPresent()) {
         staying.add(obstacle.get());
         continue;
@@ -102,7 +102,7 @@ public final class HomeMoves {
   }
 
   private static Optional<StatusRuntimeException> obstacle(List<String> leaving, List<ServiceSpec> users, Node source,
-      Map<String, String> paths, StoreView view) {
+      Map<String, String> paths) {
     for (String name : leaving) {
       Optional<String> reason = paths.containsKey(name) ? pathObstacle(name, source, paths) : optionObstacle(name, users);
       if (reason.isPresent()) {
