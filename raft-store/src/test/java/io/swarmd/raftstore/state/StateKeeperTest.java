@@ -299,10 +299,7 @@ class StateKeeperTest {
     try (RocksDB db = RocksDB.open(root.resolve("state").toString()); Checkpoint checkpoint = Checkpoint.create(db)) {
       checkpoint.createCheckpoint(snapshot.toString());
     }
-    try (StateKeeper keeper = keeper(root.resolve("sm"))) {
-      keeper.start();
-      keeper.verify().get();
-    }
+    new Snapshots(root.resolve("sm")).replaceLinks();
     changeTables("state");
     assertThat(StoredState.read(snapshot, new Sealer(keys)).objects()).hasSize(1);
   }
