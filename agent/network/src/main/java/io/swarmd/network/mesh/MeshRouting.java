@@ -107,7 +107,6 @@ final class MeshRouting {
   void erase() {
     firewall.erase();
     dockerTable.erase();
-    transit.erase();
   }
 
   /** Returns a message about firewall rules that may drop traffic to published ports, or an empty string. */

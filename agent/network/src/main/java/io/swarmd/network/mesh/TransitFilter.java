@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 /**
  * Keeps a machine on which swarmd turns forwarding on from routing between the interfaces that it had then
  * (docs/reference/data-plane.md, 4.2). Interfaces that appear later belong to programs with rules of their own, such as a VPN.
+ * The rules are never erased: forwarding stays on until a reboot, as other programs may rely on it by then.
  */
 final class TransitFilter {
 
@@ -46,13 +47,6 @@ final class TransitFilter {
       }
     }
     return restored;
-  }
-
-  void erase() {
-    for (Family family : Family.values()) {
-      node.filter(deletion(family));
-    }
-    separated.clear();
   }
 
   private boolean isNeeded(Family family) {

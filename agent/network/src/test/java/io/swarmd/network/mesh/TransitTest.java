@@ -69,6 +69,16 @@ class TransitTest extends MeshMachines {
   }
 
   @Test
+  void nodeDoesNotBecomeARouterByLeaving() throws IOException {
+    publish("0");
+
+    machine.mesh().erase();
+
+    assertThat(node.setting("ipv4/ip_forward")).isEqualTo("1");
+    assertThat(callDatabase(DROPPED_MILLIS)).doesNotStartWith("database");
+  }
+
+  @Test
   void routerStaysARouter() throws IOException {
     publish("1");
     assertThat(callDatabase(CONNECT_MILLIS)).startsWith("database");
