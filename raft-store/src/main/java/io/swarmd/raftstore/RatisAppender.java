@@ -25,6 +25,7 @@ final class RatisAppender {
   private final Sealer sealer;
   private final String clusterId;
   private final Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT);
+  private final PendingAppends pending = new PendingAppends();
   private long clientTerm = -1;
   private ClientId client = ClientId.randomId();
   private long callId;
@@ -49,7 +50,13 @@ final class RatisAppender {
     inFlight.acquireUninterruptibly();
     CompletableFuture<Void> result = submit(running, request(running, new PendingEntry(entry, sealed.toBytes())));
     result.whenComplete((done, failure) -> inFlight.release());
+    pending.add(result, entry.term());
     return result;
+  }
+
+  /** Call this, on any thread, when leadership may have been lost. */
+  void failAbandoned(RunningNode running) {
+    pending.failUnless(running::leadsIn);
   }
 
   private RaftClientRequest request(RunningNode running, PendingEntry proposal) {

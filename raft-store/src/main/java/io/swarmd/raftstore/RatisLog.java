@@ -89,6 +89,7 @@ final class RatisLog implements ReplicatedLog {
     if (started != null) {
       node.running().ifPresent(running -> running.comparison().compareIfDue());
       started.look();
+      node.running().ifPresent(proposer::failAbandoned);
       node.look();
     }
   }
