@@ -11,6 +11,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.store.Store;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
+import io.swarmd.store.release.SwarmRelease;
 import io.swarmd.swarmd.migration.MigrationRecord;
 import java.security.SecureRandom;
 import java.util.Optional;
@@ -53,6 +54,7 @@ public final class ClusterInitializer implements Supplier<CompletableFuture<?>> 
     if (transaction.get(Table.CLUSTER, self.organization()).isEmpty()) {
       transaction.create(Table.CLUSTER, cluster());
       transaction.create(Table.EXTENSION, MigrationRecord.ofNewSwarm());
+      transaction.create(Table.EXTENSION, SwarmRelease.current());
     }
     if (transaction.get(Table.NODE, self.nodeId()).isEmpty()) {
       transaction.create(Table.NODE, FirstObjects.node(self.nodeId(), availability, settings));
