@@ -363,7 +363,8 @@ class EvacuationsTest {
 
   private String swarmctl(int code, String line) {
     PlansService plans = new PlansService(leader(), ImageLookup.NONE, (_, _) -> List.of(), DrainPreview::of, SoleImages.NONE);
-    return new SimulatedSwarmctl(swarm.environment, List.of(swarm.control().orElseThrow(), evacuations(), plans), null)
+    BindableService homes = swarm.cluster.leader().orElseThrow().homes().orElseThrow();
+    return new SimulatedSwarmctl(swarm.environment, List.of(swarm.control().orElseThrow(), homes, evacuations(), plans), null)
         .run(code, line.split(" "));
   }
 }

@@ -15,6 +15,7 @@ import io.swarmd.controlapi.access.AccessService;
 import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.home.LocalVolumesService;
 import io.swarmd.controlapi.home.VolumeNodes;
+import io.swarmd.controlapi.service.StackMountsService;
 import io.swarmd.leader.homes.HomesFeature;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.access.Rights;
@@ -40,6 +41,7 @@ import io.swarmd.simulation.observe.Observer;
 import io.swarmd.simulation.storage.SimulatedVolumeBackups;
 import io.swarmd.store.Index;
 import io.swarmd.store.Table;
+import io.swarmd.store.image.ImageLookup;
 import io.swarmd.store.local.LocalStore;
 import io.swarmd.store.route.ProxyReports;
 import io.swarmd.store.simulated.LogFaults;
@@ -154,6 +156,7 @@ abstract class AdvisedSwarm {
     services.addAll(List.of(leader.control().orElseThrow(), leader.homes().orElseThrow(), leader.stacks().orElseThrow(),
         leader.volumeBackups(backups).orElseThrow(), new RoutesService(manager, proxyReports()),
         stackBackups(), new AccessService(environment, store(), leader.members(), Runnable::run),
+        new StackMountsService(environment, store(), leader.members(), Runnable::run, ImageLookup.NONE),
         new LocalVolumesService(environment, store(), leader.members(), Runnable::run,
             (_, _) -> CompletableFuture.completedFuture(Map.of()), (_, _) -> "")));
     return new SimulatedSwarmctl(environment, services, user)
