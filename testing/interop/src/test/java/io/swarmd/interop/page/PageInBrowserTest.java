@@ -139,7 +139,6 @@ class PageInBrowserTest {
     user.sees("Disconnected from m1", "Overview Unknown", "w1");
   }
 
-  /** These are the URLs of release 0.4. */
   @Test
   void pagesFitAPhoneAndKeepNamesAsText() {
     manager.put(TestObjects.network("n1", HARMFUL, "10.0.1.0/24"), TestObjects.secret("x1", HARMFUL),
@@ -150,7 +149,8 @@ class PageInBrowserTest {
     user.usesPhone();
 
     new TreeMap<>(Map.of("swarm", "Recent events", "services", "Pending 1", "service/harmful", "\\u001b[31mred\\u202eder\\rno",
-        "node/w1", "Drain", "networks", "10.0.1.0/24", "volumes", "Cluster volumes", "names", "Configs", "events", "Details"))
+        "node/w1", "Drain", "networks", "10.0.1.0/24", "volumes", "Cluster volumes", "secrets", "Configs",
+        "timeline", "Details"))
         .forEach((path, text) -> {
           user.opens(path).sees(text, HARMFUL).audits("phone-" + path.replaceFirst("/.*", ""));
           assertThat(user.texts("main img")).isEmpty();
