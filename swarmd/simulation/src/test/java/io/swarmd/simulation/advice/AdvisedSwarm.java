@@ -3,10 +3,14 @@ package io.swarmd.simulation.advice;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.BindableService;
+import io.grpc.stub.StreamObserver;
 import io.swarmd.alerts.AlertsFeature;
 import io.swarmd.alerts.StatusBoard;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.IdentifyRequest;
+import io.swarmd.api.v1.IdentifyResponse;
+import io.swarmd.api.v1.ManagerNodeGrpc;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.User;
 import io.swarmd.backups.BackupsFeature;
@@ -156,11 +160,20 @@ abstract class AdvisedSwarm {
     services.addAll(List.of(leader.control().orElseThrow(), leader.homes().orElseThrow(), leader.stacks().orElseThrow(),
         leader.volumeBackups(backups).orElseThrow(), new RoutesService(manager, proxyReports()),
         stackBackups(), new AccessService(environment, store(), leader.members(), Runnable::run),
-        new StackMountsService(environment, store(), leader.members(), Runnable::run, ImageLookup.NONE),
+        new RemoteManager(), new StackMountsService(environment, store(), leader.members(), Runnable::run, ImageLookup.NONE),
         new LocalVolumesService(environment, store(), leader.members(), Runnable::run,
             (_, _) -> CompletableFuture.completedFuture(Map.of()), (_, _) -> "")));
     return new SimulatedSwarmctl(environment, services, user)
         .run(Stream.of(line.strip().split(" ", -1)).map(word -> word.replace('~', ' ')).toArray(String[]::new));
+  }
+
+  /** The manager is not on the client's machine. */
+  private static final class RemoteManager extends ManagerNodeGrpc.ManagerNodeImplBase {
+    @Override
+    public void identify(IdentifyRequest request, StreamObserver<IdentifyResponse> client) {
+      client.onNext(IdentifyResponse.getDefaultInstance());
+      client.onCompleted();
+    }
   }
 
   StackBackupsService stackBackups() {
