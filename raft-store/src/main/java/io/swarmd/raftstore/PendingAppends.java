@@ -1,7 +1,7 @@
 package io.swarmd.raftstore;
 
 import java.io.IOException;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
@@ -9,19 +9,22 @@ import java.util.function.LongPredicate;
 /** The appends that Ratis has not answered. It can lose an answer when the leader steps down (C3). Thread-safe. */
 final class PendingAppends {
 
-  private final Map<CompletableFuture<Void>, Long> terms = new ConcurrentHashMap<>();
+  private final Set<Append> unanswered = ConcurrentHashMap.newKeySet();
+
+  private record Append(CompletableFuture<Void> answer, long term) {}
 
   void add(CompletableFuture<Void> answer, long term) {
-    terms.put(answer, term);
-    answer.whenComplete((_, _) -> terms.remove(answer));
+    Append append = new Append(answer, term);
+    unanswered.add(append);
+    answer.whenComplete((_, _) -> unanswered.remove(append));
   }
 
   /** Fails the appends of the terms that this manager no longer leads. Their outcome is unknown. */
   void failUnless(LongPredicate leadsIn) {
-    terms.forEach((answer, term) -> {
-      if (!leadsIn.test(term)) {
-        answer.completeExceptionally(new IOException("this manager no longer leads in term " + term));
+    for (Append append : unanswered) {
+      if (!leadsIn.test(append.term())) {
+        append.answer().completeExceptionally(new IOException("this manager no longer leads in term " + append.term()));
       }
-    });
+    }
   }
 }
