@@ -106,7 +106,7 @@ class ComposeOnEnginesTest {
   @Tag("on-change")
   void anApplicationOutlivesTheLeaderUnderWhichItIsChanged() throws IOException {
     User user = new User(commandLines().getFirst(), engines.running());
-    user.types("stack", "deploy", "-d", "-c", application("1").toString(), "shop").orFail();
+    user.types("stack", "deploy", "-c", application("1").toString(), "shop").orFail();
     awaitServices(user, Map.of("web", "2/2", "api", "2/2", "database", "1/1", "watcher", "2/2"));
     await("they reach each other").atMost(Swarm.PATIENCE).untilAsserted(() -> {
       assertThat(in("shop_web", "ask api 80")).isNotEmpty();
@@ -117,7 +117,7 @@ class ComposeOnEnginesTest {
     assertThat(in("shop_api", "cat /run/secrets/token /settings; echo $RELEASE")).isEqualTo("hushcolour=blue1");
 
     Swarmd leader = engines.leader();
-    new User(commandLines().getLast(), engines.running()).types("stack", "deploy", "-d", "-c", application("2").toString(),
+    new User(commandLines().getLast(), engines.running()).types("stack", "deploy", "-c", application("2").toString(),
         "shop").orFail();
     leader.kill();
     user = new User(commandLines().getLast(), engines.running());
