@@ -21,6 +21,7 @@ import io.swarmd.api.v1.BackupPart;
 import io.swarmd.api.v1.TakeBackupRequest;
 import io.swarmd.model.digest.Sha256;
 import io.swarmd.model.release.Release;
+import io.swarmd.model.release.UpgradeHeartbeat;
 import io.swarmd.model.time.WireTime;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,6 +58,7 @@ class ClusterUpgradeTest {
   private final CommandLineFixture line = new CommandLineFixture(new Backups(), new NoAutolock());
   private final Instant start = line.now;
   private final Map<String, Instant> crashingSince = new HashMap<>();
+  private final List<String> periods = new ArrayList<>();
   private FakeServers servers;
   private Path deb;
   private int backups;
@@ -91,7 +93,12 @@ class ClusterUpgradeTest {
     deb = servers.newPackage(NEW);
     Cluster.Builder cluster = Cluster.newBuilder().setId("cluster");
     cluster.getRootCaBuilder().getJoinTokensBuilder().setWorker("token");
+    cluster.getSpecBuilder().getDispatcherBuilder().setHeartbeatPeriod(WireTime.span(Duration.ofSeconds(2)));
     line.control.clusters.add(cluster.build());
+    line.control.onUpdateCluster = spec -> {
+      line.control.clusters.set(0, cluster.setSpec(spec).build());
+      periods.add(UpgradeHeartbeat.periodOf(spec).toSeconds() + " s after " + upgraded());
+    };
     Service.Builder agent = Service.newBuilder().setId("agent-id");
     agent.getSpecBuilder().getAnnotationsBuilder().setName("agent");
     agent.getSpecBuilder().getGlobalBuilder();
@@ -193,6 +200,17 @@ class ClusterUpgradeTest {
     brokenNode = "";
     assertFinishes();
     assertThat(backups).isOne();
+  }
+
+  @Test
+  void nodesGetTimeToRestartUntilTheCommandEnds() throws IOException {
+    brokenNode = "m1";
+    assertStopsAt("m1");
+    brokenNode = "";
+    assertFinishes();
+
+    assertThat(periods).containsExactly("60 s after []", "2 s after [m1]", "60 s after [m1]", "2 s after [m1, m2, m3]");
+    assertThat(line.control.clusters.getFirst().getSpec().getAnnotations().getLabelsMap()).isEmpty();
   }
 
   private void assertRefusedUnchanged(String advice) throws IOException {

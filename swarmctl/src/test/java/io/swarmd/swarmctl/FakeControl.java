@@ -3,6 +3,7 @@ package io.swarmd.swarmctl;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Cluster;
+import io.swarmd.api.ClusterSpec;
 import io.swarmd.api.CreateNetworkRequest;
 import io.swarmd.api.CreateNetworkResponse;
 import io.swarmd.api.CreateServiceRequest;
@@ -66,6 +67,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -91,6 +93,7 @@ final class FakeControl extends FakeDependencies {
   Optional<AdviseOnServiceResponse> advice = Optional.empty();
   /** Runs at each request for nodes. */
   Runnable onListNodes = () -> {};
+  Consumer<ClusterSpec> onUpdateCluster = _ -> { };
   /** How many tasks a global service should have. */
   long globalTasks;
 
@@ -291,6 +294,7 @@ final class FakeControl extends FakeDependencies {
 
   @Override
   public void updateCluster(UpdateClusterRequest request, StreamObserver<UpdateClusterResponse> observer) {
+    onUpdateCluster.accept(request.getSpec());
     change(observer, request, UpdateClusterResponse.getDefaultInstance());
   }
 }

@@ -30,6 +30,7 @@ public final class ClusterUpgrade {
 
   private final Invocation in;
   private final Maintenance maintenance;
+  private final RestartGrace grace;
   private final Map<String, ServerPackage> packageByNode = new HashMap<>();
   /** The workers that are left for a later run, with the reasons. */
   private final Map<Node, String> skipped = new LinkedHashMap<>();
@@ -37,6 +38,7 @@ public final class ClusterUpgrade {
   private ClusterUpgrade(Invocation in, Maintenance maintenance) {
     this.in = in;
     this.maintenance = maintenance;
+    this.grace = new RestartGrace(in);
   }
 
   public static Command command() {
@@ -90,7 +92,9 @@ public final class ClusterUpgrade {
       return;
     }
     in.out().flush();
-    upgradeAll(nodes, backup);
+    try (grace) {
+      upgradeAll(nodes, backup);
+    }
     conclude();
   }
 
@@ -232,6 +236,7 @@ public final class ClusterUpgrade {
     ServerPackage file = packageByNode.get(node.getId());
     maintenance.shell(node).copy(file);
     maintenance.shell(node).call("update_lists");
+    grace.extend();
     maintenance.avoid(node);
     Map<String, Long> before = maintenance.services(maintenance.notedServices(node));
     maintenance.requireSafeToStop(node);

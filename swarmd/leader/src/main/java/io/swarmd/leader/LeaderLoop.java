@@ -88,6 +88,7 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
         new LeaderLoop("unregistered-nodes", shared, () -> new UnregisteredNodes(
             nodeId -> managers.members().stream().anyMatch(member -> member.nodeId().equals(nodeId)))),
         new LeaderLoop(ReleaseRaiser.NAME, shared, () -> new ReleaseRaiser(managers)),
+        new LeaderLoop(HeartbeatReset.NAME, shared, HeartbeatReset::new),
         new LeaderLoop("root-rotation", shared, () -> new RotationLoop(settings.secrets())),
         new LeaderLoop("allocator", shared, () -> new Allocator(settings.allocation())),
         new LeaderLoop("tunnels", shared, TunnelAdmissions::new),

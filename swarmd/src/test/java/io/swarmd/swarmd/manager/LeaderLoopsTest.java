@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.alerts.AlertsFeature;
 import io.swarmd.allocator.AllocatorSettings;
+import io.swarmd.api.Cluster;
+import io.swarmd.api.ClusterSpec;
 import io.swarmd.api.Extension;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
@@ -12,7 +14,10 @@ import io.swarmd.leader.LeaderLoop;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.release.Release;
+import io.swarmd.model.release.UpgradeHeartbeat;
+import io.swarmd.model.time.WireTime;
 import io.swarmd.routes.RoutesFeature;
+import io.swarmd.store.Table;
 import io.swarmd.store.fixture.GivenGroup;
 import io.swarmd.store.release.SwarmRelease;
 import io.swarmd.store.simulated.StoreFixture;
@@ -20,6 +25,8 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LeaderLoopsTest {
 
@@ -33,9 +40,9 @@ class LeaderLoopsTest {
     return node.build();
   }
 
-  private void lead() {
+  private void lead(String name) {
     LeaderLoop.all(environment, environment, managers, null, List.of()).stream()
-        .filter(loop -> loop.name().equals("swarm-release"))
+        .filter(loop -> loop.name().equals(name))
         .forEach(loop -> loop.start(store.store(), store.term(), Metrics.NONE));
     environment.runDue();
   }
@@ -43,7 +50,7 @@ class LeaderLoopsTest {
   @Test
   void theReleaseIsRaisedOnceTheLastManagerReportsIt() {
     store.commit(manager("m1", Release.CURRENT), manager("m2", Release.PREVIOUS));
-    lead();
+    lead("swarm-release");
     environment.runFor(Duration.ofHours(1));
     assertThat(SwarmRelease.of(store.view())).isEqualTo(Release.PREVIOUS);
 
@@ -54,7 +61,7 @@ class LeaderLoopsTest {
 
   @Test
   void aMemberThatHasNotRegisteredDelaysIt() {
-    lead();
+    lead("swarm-release");
     environment.runFor(Duration.ofHours(1));
 
     assertThat(SwarmRelease.of(store.view())).isEqualTo(Release.PREVIOUS);
@@ -67,10 +74,29 @@ class LeaderLoopsTest {
     record.getAnnotationsBuilder().putLabels("release", "4");
     store.commit(record.build(), manager("m1", old), manager("m2", Release.CURRENT), manager("lost", old));
 
-    lead();
+    lead("swarm-release");
 
     assertThat(SwarmRelease.of(store.view())).isEqualTo(Release.CURRENT);
     assertThat(SwarmRelease.isUpgrading(store.view())).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"60, 5", "20, 20"})
+  void anAbandonedUpgradeGetsItsHeartbeatPeriodBackUnlessAUserHasChangedIt(int seconds, int expected) {
+    ClusterSpec.Builder usual = ClusterSpec.newBuilder();
+    usual.getDispatcherBuilder().setHeartbeatPeriod(WireTime.span(Duration.ofSeconds(5)));
+    ClusterSpec.Builder left = UpgradeHeartbeat.extended(usual.build()).orElseThrow().toBuilder();
+    left.getDispatcherBuilder().setHeartbeatPeriod(WireTime.span(Duration.ofSeconds(seconds)));
+    lead("heartbeat-reset");
+    store.commit(Cluster.newBuilder().setId("c").setSpec(left).build());
+
+    environment.runFor(Duration.ofMinutes(14));
+    assertThat(store.get(Table.CLUSTER, "c").getSpec()).isEqualTo(left.build());
+
+    environment.runFor(Duration.ofMinutes(2));
+    ClusterSpec restored = store.get(Table.CLUSTER, "c").getSpec();
+    assertThat(UpgradeHeartbeat.periodOf(restored)).hasSeconds(expected);
+    assertThat(restored.getAnnotations().getLabelsMap()).isEmpty();
   }
 
   @Test

@@ -32,6 +32,7 @@ import io.swarmd.model.node.WebLogin;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.ranking.NodeRanking;
+import io.swarmd.model.release.UpgradeHeartbeat;
 import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.route.HaproxyInstallation;
@@ -205,6 +206,7 @@ public final class KnownLabels {
       new Label(BackupLabels.HOW, Target.VOLUME, "`pause`, `stop`, `live`, `pg_dump shop`", "backup mode or dump command"),
       new Label(BackupLabels.MAX_DOWNTIME, Target.VOLUME, "`10m`", "how long a backup may keep tasks stopped or paused"),
       new Label(RELAY, Target.NODE, SWITCH, "forwards encrypted traffic between nodes that cannot reach each other"),
+      new Label(UpgradeHeartbeat.LABEL, Target.CLUSTER, "", "the heartbeat period to restore after an upgrade"),
       new Label(PruneRecord.LABEL, Target.NODE, SWITCH,
           "`false` keeps [old images](../services/images.md#automatic-pruning) when its disk fills; on the cluster, "
               + "for all nodes"),

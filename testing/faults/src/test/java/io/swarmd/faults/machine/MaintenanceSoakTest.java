@@ -166,6 +166,7 @@ class MaintenanceSoakTest {
     });
     assertThat(type("swarmctl node ls --format {{.Version}}").lines()).allMatch(line -> line.startsWith(Release.CURRENT + "."));
     assertThat(type(TASKS)).isEqualTo(tasks);
+    assertThat(type("swarmctl cluster inspect default")).contains("heartbeat period: 5s");
     assertThat(type("ls swarm-*.backup").lines()).hasSize(1);
     ALL.forEach(name -> assertThat(server(name).run("ls /etc/swarmd")).doesNotContain("unfinished"));
     assertThat(type(PAGE.block("cluster upgrade"))).doesNotContain("installing", "Backup");
