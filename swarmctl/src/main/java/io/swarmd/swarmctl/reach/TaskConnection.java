@@ -24,7 +24,7 @@ public final class TaskConnection implements AutoCloseable {
 
   private final BlockingClientCall<ToTask, FromTask> call;
 
-  private TaskConnection(BlockingClientCall<ToTask, FromTask> call) {
+  TaskConnection(BlockingClientCall<ToTask, FromTask> call) {
     this.call = call;
   }
 
@@ -78,6 +78,8 @@ public final class TaskConnection implements AutoCloseable {
       return call.write(message);
     } catch (StatusException ended) {
       return false; // the reading thread gets the reason
+    } catch (IllegalStateException closed) {
+      return false; // gRPC rejects a write after another thread's close()
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return false;

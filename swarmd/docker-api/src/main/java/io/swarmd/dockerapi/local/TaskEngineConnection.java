@@ -90,6 +90,8 @@ final class TaskEngineConnection implements EngineConnection {
       }
     } catch (StatusException ended) {
       throw new IOException(failure(ended.getStatus()).getMessage(), ended);
+    } catch (IllegalStateException closed) {
+      throw new IOException("the connection to the task is closed", closed);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException();
