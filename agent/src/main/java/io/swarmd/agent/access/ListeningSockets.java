@@ -25,12 +25,13 @@ import java.util.stream.Stream;
 /**
  * The TCP sockets on which a task listens, read from /proc so that the task sees no connection.
  *
+ * @param pid of the task's first process
  * @param addresses without those on loopback
  */
-public record ListeningSockets(NetworkNamespace namespace, List<InetSocketAddress> addresses) {
+public record ListeningSockets(long pid, List<InetSocketAddress> addresses) {
 
   /** Of a task that has exited. */
-  public static final ListeningSockets NONE = new ListeningSockets(new NetworkNamespace(Path.of("/proc/self/ns/net")), List.of());
+  public static final ListeningSockets NONE = new ListeningSockets(0, List.of());
 
   private static final int ADDRESS_COLUMN = 1;
   private static final int PEER_COLUMN = 2;
@@ -91,7 +92,7 @@ public record ListeningSockets(NetworkNamespace namespace, List<InetSocketAddres
         return Optional.empty();
       }
     }
-    return Optional.of(new ListeningSockets(new NetworkNamespace(file(pid, "ns/net")), List.copyOf(addresses)));
+    return Optional.of(new ListeningSockets(pid, List.copyOf(addresses)));
   }
 
   /** The kernel prints an address as 32-bit words in the machine's byte order. */
@@ -112,6 +113,10 @@ public record ListeningSockets(NetworkNamespace namespace, List<InetSocketAddres
     return Path.of("/proc", Long.toString(pid), name);
   }
 
+  NetworkNamespace namespace() {
+    return new NetworkNamespace(file(pid, "ns/net"));
+  }
+
   public List<Integer> ports() {
     return addresses.stream().map(InetSocketAddress::getPort).distinct().sorted().toList();
   }
@@ -119,10 +124,9 @@ public record ListeningSockets(NetworkNamespace namespace, List<InetSocketAddres
   /** The addresses that are connected to one of its ports. Empty if the task has exited. */
   List<String> clients() {
     List<Integer> ports = ports();
-    Path process = namespace.file().getParent().getParent();
     Set<String> clients = new HashSet<>();
     for (String table : List.of("net/tcp", "net/tcp6")) {
-      try (Stream<String> lines = Files.lines(process.resolve(table))) {
+      try (Stream<String> lines = Files.lines(file(pid, table))) {
         lines.skip(1).map(line -> line.strip().split(" +")).filter(columns -> columns[STATE_COLUMN].equals(ESTABLISHED))
             .filter(columns -> ports.contains(address(columns[ADDRESS_COLUMN]).getPort()))
             .forEach(columns -> clients.add(address(columns[PEER_COLUMN]).getAddress().getHostAddress()));

@@ -51,7 +51,7 @@ public final class ServingCheck {
     }
     ServingResult.Builder result = ServingResult.newBuilder().setKnown(true).addAllPorts(sockets.ports());
     if (probe.getRequestsCount() == 0) {
-      result.addAllClients(sockets.clients());
+      result.addAllClients(sockets.clients()).setActivity(ProcessActivity.of(sockets.pid()));
     }
     responses.forEach((key, pending) -> pending.join().ifPresent(response -> {
       result.putStatuses(key, response.status());

@@ -33,7 +33,7 @@ public record NodeTaskProbes(NodeRpc rpc, Supplier<StoreView> views) implements 
     return rpc.call(request, TIMEOUT).thenApply(response -> Optional.of(NodeRpc.parse(ServingResult.parser(), response))
         .filter(ServingResult::getKnown)
         .map(result -> new Served(Set.copyOf(result.getPortsList()), result.getStatusesMap(), result.getBodiesMap(),
-            Set.copyOf(result.getClientsList()))));
+            Set.copyOf(result.getClientsList()), result.getActivity())));
   }
 
   static ServingProbe addressed(List<RouteRequest> requests, Task task) {

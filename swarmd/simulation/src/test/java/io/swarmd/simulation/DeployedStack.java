@@ -16,6 +16,7 @@ import io.swarmd.api.v1.ApplyStackRequest;
 import io.swarmd.api.v1.ApplyStackResponse;
 import io.swarmd.api.v1.RollBackStackRequest;
 import io.swarmd.api.v1.RouteRequest;
+import io.swarmd.api.v1.ServingResult.Activity;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.route.Route;
@@ -71,7 +72,9 @@ final class DeployedStack {
     /** The same over one connection, for as long as its task runs. */
     POOLING_PROXY,
     /** These two respond to plain HTTP with 400. */
-    HTTPS, HTTPS_ERRORS;
+    HTTPS, HTTPS_ERRORS,
+    /** These two compute all the time, and have no port. */
+    BUSY_WORKER, CRASHES_AFTER_A_SLOW_START;
 
     static Program of(TaskSpec task) {
       return valueOf(task.getContainer().getImage().replaceAll(".*-", ""));
@@ -81,7 +84,7 @@ final class DeployedStack {
       return switch (this) {
         case CRASHES -> exit(0, 1);
         case CRASHES_SOON, FAILING_JOB -> exit(3, 1);
-        case CRASHES_LATE -> exit(20, 1);
+        case CRASHES_LATE, CRASHES_AFTER_A_SLOW_START -> exit(20, 1);
         case JOB -> exit(3, 0);
         case LONG_JOB -> exit(45, 0);
         default -> Optional.empty();
@@ -140,8 +143,14 @@ final class DeployedStack {
 
   private Served served(Task task, List<RouteRequest> requests) {
     Program program = Program.of(task.getSpec());
-    if (!runs(task) || program == Program.WORKER || (program == Program.SLOW && isYoung(task))) {
-      return new Served(Set.of(), Map.of());
+    if (!runs(task)) {
+      return withoutPorts(Activity.EXITED);
+    }
+    if (program == Program.BUSY_WORKER || program == Program.CRASHES_AFTER_A_SLOW_START) {
+      return withoutPorts(Activity.BUSY);
+    }
+    if (program == Program.WORKER || (program == Program.SLOW && isYoung(task))) {
+      return withoutPorts(Activity.IDLE);
     }
     int port = program == Program.WRONG_PORT ? PORT + 1 : PORT;
     requests.forEach(_ -> requested.add(key(task.getServiceAnnotations())));
@@ -149,7 +158,12 @@ final class DeployedStack {
     boolean responds = program != Program.FAST_CGI && program != Program.FAST_CGI_ERRORS && !timesOut.test(task);
     return new Served(Set.of(port), requests.stream().filter(request -> responds && request.getPort() == port)
         .filter(request -> isHttps || !request.getTls()).collect(Collectors.toMap(RouteRequest::getRoute,
-            request -> isHttps && !request.getTls() ? 400 : status(task, request.getPath()))), Map.of(), clients(task));
+            request -> isHttps && !request.getTls() ? 400 : status(task, request.getPath()))), Map.of(), clients(task),
+        Activity.BUSY);
+  }
+
+  private static Served withoutPorts(Activity activity) {
+    return new Served(Set.of(), Map.of(), Map.of(), Set.of(), activity);
   }
 
   private Set<String> clients(Task task) {

@@ -2,6 +2,7 @@ package io.swarmd.store.stack;
 
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.RouteRequest;
+import io.swarmd.api.v1.ServingResult.Activity;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,11 +22,13 @@ public interface TaskProbes {
    * @param statuses by the key of a request, its HTTP status; absent if the task sent no response in time
    * @param bodies by the same key, the start of an error page
    * @param clients the addresses that are connected to these ports; only for a probe without requests
+   * @param activity likewise
    */
-  record Served(Set<Integer> ports, Map<String, Integer> statuses, Map<String, String> bodies, Set<String> clients) {
+  record Served(Set<Integer> ports, Map<String, Integer> statuses, Map<String, String> bodies, Set<String> clients,
+      Activity activity) {
 
     public Served(Set<Integer> ports, Map<String, Integer> statuses) {
-      this(ports, statuses, Map.of(), Set.of());
+      this(ports, statuses, Map.of(), Set.of(), Activity.UNKNOWN);
     }
   }
 

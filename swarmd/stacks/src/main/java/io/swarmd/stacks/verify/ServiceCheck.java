@@ -40,7 +40,7 @@ final class ServiceCheck {
 
   private final CheckContext context;
   private final ResponseCheck responses;
-  private final PortCheck ports;
+  private final StartupCheck startup;
   private final NodePortCheck nodePorts;
 
   /** Managers may delete a failed task as soon as it is replaced. */
@@ -51,12 +51,12 @@ final class ServiceCheck {
   ServiceCheck(CheckContext context) {
     this.context = context;
     this.responses = new ResponseCheck(context);
-    this.ports = new PortCheck(context);
+    this.startup = new StartupCheck(context);
     this.nodePorts = new NodePortCheck(context.wakeAt());
   }
 
   Optional<String> portWarning() {
-    return ports.warning();
+    return startup.warning();
   }
 
   ResponseCheck responses() {
@@ -91,7 +91,7 @@ final class ServiceCheck {
     }
     if (isSteady(tasks, pass.now()) && !isUpdating && responses.works()) {
       return nodePorts.untilReady(tasks, pass.now())
-          .orElseGet(() -> ports.run(step, tasks, pass.now()) ? new Verdict.Ready() : new Verdict.Waiting(""));
+          .orElseGet(() -> startup.run(step, tasks, pass.now()) ? new Verdict.Ready() : new Verdict.Waiting(""));
     }
     return new Verdict.Waiting(responses.problem().map(problem -> "waiting, as " + Pass.newVersion(step) + problem).orElse(""));
   }
