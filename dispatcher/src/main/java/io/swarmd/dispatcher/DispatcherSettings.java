@@ -1,6 +1,7 @@
 package io.swarmd.dispatcher;
 
 import io.swarmd.dispatcher.assignment.PaceLimits;
+import io.swarmd.model.node.Heartbeats;
 import java.time.Duration;
 
 /**
@@ -25,7 +26,7 @@ public record DispatcherSettings(
 
   /** The values used outside tests. */
   public static DispatcherSettings standard() {
-    return new DispatcherSettings(Duration.ofSeconds(5), 3, 6, Duration.ofSeconds(8), 3, Duration.ofHours(24),
+    return new DispatcherSettings(Heartbeats.DEFAULT_PERIOD, 3, 6, Duration.ofSeconds(8), 3, Duration.ofHours(24),
         new PaceLimits(Duration.ofMillis(20), 100, 8));
   }
 }

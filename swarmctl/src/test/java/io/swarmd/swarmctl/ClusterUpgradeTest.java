@@ -209,7 +209,8 @@ class ClusterUpgradeTest {
     brokenNode = "";
     assertFinishes();
 
-    assertThat(periods).containsExactly("60 s after []", "2 s after [m1]", "60 s after [m1]", "2 s after [m1, m2, m3]");
+    assertThat(periods).containsExactly(
+        "60 s after []", "2 s after [m1]", "60 s after [m1]", "60 s after [m1, m2]", "2 s after [m1, m2, m3]");
     assertThat(line.control.clusters.getFirst().getSpec().getAnnotations().getLabelsMap()).isEmpty();
   }
 

@@ -22,6 +22,7 @@ import io.swarmd.identity.certificate.CertificateAuthority;
 import io.swarmd.identity.certificate.RootCertificates;
 import io.swarmd.identity.lock.KeyLock;
 import io.swarmd.identity.token.JoinToken;
+import io.swarmd.model.node.Heartbeats;
 import java.security.SecureRandom;
 import java.util.List;
 
@@ -30,7 +31,6 @@ public final class FirstObjects {
 
   private static final String NAME = "default";
   private static final int TASK_HISTORY = 5;
-  private static final int HEARTBEAT_SECONDS = 5;
   private static final int SNAPSHOT_INTERVAL = 10_000;
   private static final int ENTRIES_FOR_SLOW_FOLLOWERS = 500;
 
@@ -86,7 +86,7 @@ public final class FirstObjects {
     return ClusterSpec.newBuilder()
         .setAnnotations(Annotations.newBuilder().setName(NAME))
         .setOrchestration(OrchestrationConfig.newBuilder().setTaskHistoryRetentionLimit(TASK_HISTORY))
-        .setDispatcher(DispatcherConfig.newBuilder().setHeartbeatPeriod(seconds(HEARTBEAT_SECONDS)))
+        .setDispatcher(DispatcherConfig.newBuilder().setHeartbeatPeriod(seconds(Heartbeats.DEFAULT_PERIOD.toSeconds())))
         .setRaft(RaftConfig.newBuilder()
             .setSnapshotInterval(SNAPSHOT_INTERVAL)
             .setLogEntriesForSlowFollowers(ENTRIES_FOR_SLOW_FOLLOWERS)

@@ -27,6 +27,7 @@ import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Output;
 import io.swarmd.swarmctl.command.UsageException;
 import io.swarmd.swarmctl.listing.Listing;
+import io.swarmd.swarmctl.lookup.ClusterLookup;
 import io.swarmd.swarmctl.lookup.Objects;
 import io.swarmd.swarmctl.text.Columns;
 import io.swarmd.swarmctl.text.Pairs;

@@ -8,6 +8,7 @@ import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Output;
+import io.swarmd.swarmctl.lookup.ClusterLookup;
 import java.util.Base64;
 import java.util.List;
 

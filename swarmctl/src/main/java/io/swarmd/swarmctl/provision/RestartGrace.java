@@ -2,11 +2,12 @@ package io.swarmd.swarmctl.provision;
 
 import io.swarmd.api.Cluster;
 import io.swarmd.api.ClusterSpec;
-import io.swarmd.api.ListClustersRequest;
 import io.swarmd.api.UpdateClusterRequest;
+import io.swarmd.model.node.Heartbeats;
 import io.swarmd.model.release.UpgradeHeartbeat;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.lookup.ClusterLookup;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -17,9 +18,6 @@ final class RestartGrace implements AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
-
-  /** The period of a cluster that sets none. */
-  private static final Duration DEFAULT_PERIOD = Duration.ofSeconds(5);
   private static final Duration JITTER = Duration.ofSeconds(1);
 
   private final Invocation in;
@@ -31,11 +29,15 @@ final class RestartGrace implements AutoCloseable {
   /** Returns once the nodes have the longer period, which each gets with its next heartbeat. */
   void extend() {
     Optional<String> failure = Polling.untilNone(in, TIMEOUT, RETRY_PAUSE, () -> {
-      Cluster cluster = cluster();
-      UpgradeHeartbeat.extended(cluster.getSpec()).ifPresent(spec -> {
-        update(cluster, spec);
-        in.sleep(Collections.max(List.of(UpgradeHeartbeat.periodOf(cluster.getSpec()), DEFAULT_PERIOD)).plus(JITTER));
-      });
+      Cluster cluster = ClusterLookup.of(in);
+      Optional<ClusterSpec> extended = UpgradeHeartbeat.extended(cluster.getSpec());
+      if (extended.isPresent()) {
+        update(cluster, extended.get());
+        in.sleep(Collections.max(List.of(UpgradeHeartbeat.periodOf(cluster.getSpec()), Heartbeats.DEFAULT_PERIOD)).plus(JITTER));
+      } else if (UpgradeHeartbeat.restored(cluster.getSpec()).isPresent()) {
+        // The leader counts its time limit from the last write.
+        update(cluster, cluster.getSpec());
+      }
       return Optional.empty();
     });
     if (failure.isPresent()) {
@@ -47,14 +49,10 @@ final class RestartGrace implements AutoCloseable {
   @Override
   public void close() {
     var _ = Polling.untilNone(in, TIMEOUT, RETRY_PAUSE, () -> {
-      Cluster cluster = cluster();
+      Cluster cluster = ClusterLookup.of(in);
       UpgradeHeartbeat.restored(cluster.getSpec()).ifPresent(spec -> update(cluster, spec));
       return Optional.empty();
     });
-  }
-
-  private Cluster cluster() {
-    return in.control().listClusters(ListClustersRequest.getDefaultInstance()).getClusters(0);
   }
 
   private void update(Cluster cluster, ClusterSpec spec) {

@@ -1,7 +1,6 @@
 package io.swarmd.swarmctl.provision;
 
 import io.swarmd.api.Cluster;
-import io.swarmd.api.ListClustersRequest;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeRole;
 import io.swarmd.api.NodeStatus;
@@ -11,6 +10,7 @@ import io.swarmd.model.node.DataPathPort;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.connection.KnownSwarm;
+import io.swarmd.swarmctl.lookup.ClusterLookup;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -23,9 +23,7 @@ record SwarmFacts(Cluster cluster, List<Node> nodes) {
   static final SwarmFacts NONE = new SwarmFacts(Cluster.getDefaultInstance(), List.of());
 
   static SwarmFacts read(Invocation manager) {
-    Cluster cluster = manager.control().listClusters(ListClustersRequest.getDefaultInstance()).getClustersList().stream()
-        .findFirst().orElseThrow(() -> new CommandException("the manager has no cluster yet: wait until it has started"));
-    return new SwarmFacts(cluster, manager.listNodes());
+    return new SwarmFacts(ClusterLookup.of(manager), manager.listNodes());
   }
 
   /** Without the nodes that a restored swarm has lost, whose names and addresses the new machines may have. */

@@ -19,7 +19,7 @@ final class HeartbeatReset extends Reconciler<String> {
 
   static final String NAME = "heartbeat-reset";
 
-  /** An upgrade that takes longer extends the period again before its next node. */
+  /** Since the last change of the cluster, which an upgrade writes before each node. */
   private static final Duration LIMIT = Duration.ofMinutes(15);
 
   private final Map<String, Instant> deadlines = new HashMap<>();
@@ -42,6 +42,7 @@ final class HeartbeatReset extends Reconciler<String> {
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
     if (change.object() instanceof Cluster) {
+      deadlines.remove(change.id());
       enqueue(change.id());
     }
   }

@@ -91,7 +91,9 @@ class LeaderLoopsTest {
     store.commit(Cluster.newBuilder().setId("c").setSpec(left).build());
 
     environment.runFor(Duration.ofMinutes(14));
-    assertThat(store.get(Table.CLUSTER, "c").getSpec()).isEqualTo(left.build());
+    store.commit(store.get(Table.CLUSTER, "c"));
+    environment.runFor(Duration.ofMinutes(14));
+    assertThat(store.get(Table.CLUSTER, "c").getSpec()).as("14 minutes after the upgrade's last node").isEqualTo(left.build());
 
     environment.runFor(Duration.ofMinutes(2));
     ClusterSpec restored = store.get(Table.CLUSTER, "c").getSpec();
