@@ -121,7 +121,7 @@ public final class ClusterRestore {
     try (InterruptNotice _ = new InterruptNotice(in, Problems.INTERRUPTED)) {
       withoutBackup = recovery.run();
       if (withoutBackup.isEmpty()) {
-        down = recovery.awaitServices(founding == Founding.DRILL ? recovery.usersOfClusterVolumes() : List.of());
+        down = recovery.awaitServices(founding == Founding.DRILL ? recovery.usersOfExternalStorage() : List.of());
       }
     }
     finish.run();

@@ -7,8 +7,8 @@ import io.swarmd.api.v1.LostNodesRequest;
 import io.swarmd.api.v1.ReplaceLostNodesResponse.Replacement;
 import io.swarmd.api.v1.RestoreLostDataResponse;
 import io.swarmd.api.v1.SetHomeRequest;
+import io.swarmd.model.mount.ExternalStorage;
 import io.swarmd.model.sticky.VolumeNames;
-import io.swarmd.model.volume.RequestedVolume;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Retry;
@@ -51,15 +51,15 @@ record DataRecovery(Invocation manager, LostNodesRequest request) {
   }
 
   /** The names of the services that cannot start in a drill. */
-  List<String> usersOfClusterVolumes() {
+  List<String> usersOfExternalStorage() {
     return manager.control().listServices(ListServicesRequest.getDefaultInstance()).getServicesList().stream()
-        .map(Service::getSpec).filter(spec -> !RequestedVolume.of(spec.getTask()).isEmpty())
+        .map(Service::getSpec).filter(spec -> ExternalStorage.isUsedBy(spec.getTask()))
         .map(spec -> spec.getAnnotations().getName()).sorted().toList();
   }
 
   /** Returns the services that do not run steadily in time. Those without data may have failed until theirs was back. */
   Optional<String> awaitServices(List<String> leftOut) {
-    leftOut.forEach(name -> manager.out().println("service " + name + " does not start, as a drill uses no cluster volumes"));
+    leftOut.forEach(name -> manager.out().println("service " + name + " does not start, as a drill mounts no external volumes"));
     manager.err().println("waiting for the services");
     Map<String, Long> desired = new HashMap<>();
     RunningServices.read(manager).byName().forEach((name, count) -> desired.put(name, count.desired()));
