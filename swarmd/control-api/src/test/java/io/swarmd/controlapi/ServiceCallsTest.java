@@ -174,6 +174,20 @@ class ServiceCallsTest {
   }
 
   @Test
+  void aServiceJoinsAtMostAHundredNetworks() {
+    ServiceSpec.Builder spec = ControlFixture.spec("web");
+    for (int number = 1; number <= 100; number++) {
+      spec.getTaskBuilder().addNetworksBuilder().setTarget("network-" + number);
+    }
+    Service made = control.create(spec);
+    spec.getTaskBuilder().addNetworksBuilder().setTarget("network-101");
+    String fault = "the service joins 101 networks, and the limit is 100: let its peers share a network";
+    control.refused(Code.INVALID_ARGUMENT, fault, stub -> stub.updateService(update(made, spec)));
+    control.refused(Code.INVALID_ARGUMENT, fault,
+        stub -> stub.createService(CreateServiceRequest.newBuilder().setSpec(spec).build()));
+  }
+
+  @Test
   void ingressPortNeedsIngressNetworkWhichCannotBeJoined() {
     control.refused(Code.FAILED_PRECONDITION, "service needs ingress network, but no ingress network is present",
         stub -> stub.createService(

@@ -11,7 +11,23 @@ import java.util.stream.Stream;
 /** Validates the networks of a service (control sheet, 7.2 and 7.3). Pure. */
 final class NetworkUse {
 
+  /** An Engine's time to start a container grows with the square of its networks. */
+  private static final int MAX_NETWORKS = 100;
+
   private NetworkUse() {}
+
+  /** A stored service that has more networks than the limit may keep them. */
+  static void checkCount(ServiceSpec spec, ServiceSpec stored) {
+    int count = count(spec);
+    if (count > Math.max(MAX_NETWORKS, count(stored))) {
+      throw Refusal.invalidArgument("the service joins " + count + " networks, and the limit is " + MAX_NETWORKS
+          + ": let its peers share a network");
+    }
+  }
+
+  private static int count(ServiceSpec spec) {
+    return Math.max(spec.getTask().getNetworksCount(), spec.getNetworksCount());
+  }
 
   /** Refuses references to the ingress network. Unknown ids are accepted: the allocator waits for them. */
   static void checkNotIngress(StoreView view, ServiceSpec spec) {

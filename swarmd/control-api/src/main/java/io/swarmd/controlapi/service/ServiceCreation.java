@@ -60,6 +60,7 @@ public final class ServiceCreation {
       Service service = PreservedMounts.in(count.applyTo(EffectiveService.withRuns(asked)).build(), snapshot);
       SpecRules.checkNewNameservers(spec, Services.parentOfOneOff(spec, snapshot).orElse(ServiceSpec.getDefaultInstance()));
       NetworkUse.checkNotIngress(snapshot, spec);
+      NetworkUse.checkCount(spec, ServiceSpec.getDefaultInstance());
       PortUse.check(snapshot, spec, service.getId());
       if (Ingress.neededBy(spec.getEndpoint())) {
         NetworkUse.checkIngressThere(Ingress.find(snapshot).isPresent(), spec);

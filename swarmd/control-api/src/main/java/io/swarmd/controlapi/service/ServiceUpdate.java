@@ -88,6 +88,7 @@ public final class ServiceUpdate {
       SpecRules.checkNewConstraints(spec, seen.getSpec());
       if (request.getRollbackTo() == 0 && !goesBack(seen, request)) {
         SpecRules.checkNewNameservers(spec, seen.getSpec());
+        NetworkUse.checkCount(spec, seen.getSpec());
       }
       checkChangedPorts(snapshot, spec, seen);
       boolean ingressThere = Ingress.find(snapshot).isPresent();
