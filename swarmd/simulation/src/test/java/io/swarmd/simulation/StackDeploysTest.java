@@ -138,6 +138,18 @@ class StackDeploysTest {
   }
 
   @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void lateCrashOfAnAddedServiceRestoresTheStack(int webVersion) {
+    given(web(1, Program.GOOD));
+
+    StackRevision revision = shop.deploy(web(webVersion, Program.GOOD), shop.spec("extra", 2, Program.CRASHES_LATE));
+
+    assertThat(revision.getFailure().getService()).isEqualTo("shop_extra");
+    assertThat(revision.getRestored()).isTrue();
+    assertThat(shop.running()).containsExactly("web:1");
+  }
+
+  @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void failedMigrationChangesNothingElse(boolean verify) {
     given(web(0, Program.GOOD));

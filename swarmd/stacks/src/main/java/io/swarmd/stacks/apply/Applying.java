@@ -120,7 +120,7 @@ final class Applying implements Phase {
     List<DeployStep> open = revision.getStepsList().stream()
         .filter(step -> step.getProgress() == Progress.PENDING || step.getProgress() == Progress.WRITTEN).toList();
     if (open.isEmpty()) {
-      return applied(stack, revision);
+      return applied(stack, pass);
     }
     int first = open.stream().mapToInt(Applying::order).min().orElseThrow();
     List<DeployStep> stage = open.stream().filter(step -> order(step) == first).toList();
@@ -166,19 +166,18 @@ final class Applying implements Phase {
     return Decision.waitFor(revision, first.getKey(), first.getValue());
   }
 
-  private static Optional<Decision> applied(StackView stack, StackRevision revision) {
+  private static Optional<Decision> applied(StackView stack, Pass pass) {
     Optional<DeployStep> overridden =
-        revision.getStepsList().stream().filter(step -> step.getProgress() == Progress.OVERRIDDEN).findFirst();
+        pass.revision().getStepsList().stream().filter(step -> step.getProgress() == Progress.OVERRIDDEN).findFirst();
     if (overridden.isPresent()) {
       return supersede(overridden.get(), "changed");
     }
-    boolean isWatched = isVerified(revision) || hasTimedTrial(stack);
+    boolean isWatched = isVerified(pass) || hasTimedTrial(stack);
     return Optional.of(isWatched ? new Decision.BeginWatch() : new Decision.SucceedWithoutWatch());
   }
 
   /** The watch starts again whenever errors would prove nothing. A version that it cannot check is not good. */
   private Optional<Decision> watch(StackView stack, Pass pass) {
-    StackRevision revision = pass.revision();
     Instant now = pass.now();
     Optional<DeployStep> pooled = check.withPooledConnections(pass);
     if (pooled.isPresent()) {
@@ -186,7 +185,7 @@ final class Applying implements Phase {
       return Optional.of(new Decision.RemoveOldTasks(pooled.get().getName()));
     }
     Optional<String> obstacle = check.whyInconclusive(pass);
-    if (isVerified(revision) && (watchStart.isEmpty() || obstacle.isPresent())) {
+    if (isVerified(pass) && (watchStart.isEmpty() || obstacle.isPresent())) {
       watchEnd = now.plus(WATCH);
     }
     watchStart = Optional.of(watchStart.orElse(now));
@@ -199,8 +198,8 @@ final class Applying implements Phase {
     return now.isBefore(watchEnd) ? Optional.empty() : Optional.of(new Decision.Succeed());
   }
 
-  private static boolean isVerified(StackRevision revision) {
-    return revision.getStepsList().stream().anyMatch(DeployStep::getVerified);
+  private static boolean isVerified(Pass pass) {
+    return pass.revision().getStepsList().stream().anyMatch(pass::undoesCrashOf);
   }
 
   /** Canaries that managers will promote or roll back decide the outcome too. */

@@ -8,6 +8,7 @@ import io.swarmd.api.v1.DeployStep.Progress;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.rollout.DeployLabels;
+import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
@@ -60,6 +61,16 @@ public final class Pass {
   public Optional<ServiceTasks> tasks(DeployStep step) {
     return services.computeIfAbsent(step.getServiceId(),
         id -> view.get(Table.SERVICE, id).map(service -> new ServiceTasks(service, view)));
+  }
+
+  /** Whether a crash of the step's new version undoes the deploy. A stack's first deploy has nothing to return to. */
+  public boolean undoesCrashOf(DeployStep step) {
+    if (step.getVerified()) {
+      return true;
+    }
+    boolean isAdded = step.getAction() == DeployStep.Action.CREATE && revision.getVerified() && revision.getBase() != 0;
+    return isAdded && tasks(step).map(ServiceTasks::traits)
+        .filter(version -> version.isVerified() && !Schedule.isJobOrScheduled(version.spec())).isPresent();
   }
 
   /** The steps, and the services that clients use although the deploy does not list them. */

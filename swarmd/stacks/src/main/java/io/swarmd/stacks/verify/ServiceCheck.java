@@ -106,12 +106,15 @@ final class ServiceCheck {
     if (!tasks.service().getRollout().getTrial().getFailure().isEmpty()) {
       return tasks.progress(pass.start()).permanentFailure().map(why -> failure(Reason.NOT_CONVERGED, pass, step, why));
     }
-    if (!step.getVerified() || tasks.isIdle()) {
+    if (!pass.undoesCrashOf(step) || tasks.isIdle()) {
       return Optional.empty();
     }
     recordExits(step, tasks);
-    return tooManyExits(pass, step, 0).or(() -> responses.run(pass, step, tasks, ignoresErrors))
-        .or(() -> nodePorts.afterReady(tasks, pass.now()));
+    Optional<DeployFailure> exit = tooManyExits(pass, step, 0);
+    if (exit.isPresent() || !step.getVerified()) {
+      return exit;
+    }
+    return responses.run(pass, step, tasks, ignoresErrors).or(() -> nodePorts.afterReady(tasks, pass.now()));
   }
 
   /** Tasks without traffic may fail until another service of their stage is up, which costs no request. */
