@@ -1,5 +1,7 @@
 package io.swarmd.swarmctl.network.check;
 
+import io.swarmd.api.Cluster;
+import io.swarmd.api.ListClustersRequest;
 import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Network;
 import io.swarmd.api.TaskState;
@@ -17,7 +19,6 @@ import io.swarmd.swarmctl.command.CommandExit;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Output;
 import io.swarmd.swarmctl.command.OutputFormat;
-import io.swarmd.swarmctl.lookup.ClusterLookup;
 import io.swarmd.swarmctl.lookup.Names;
 import io.swarmd.swarmctl.lookup.Objects;
 import io.swarmd.swarmctl.network.check.Probes.Outcome;
@@ -76,8 +77,8 @@ public final class NetworkCheckCommand {
   }
 
   private static int dataPort(Invocation in) {
-    int port = ClusterLookup.of(in).getVXLANUDPPort();
-    return port == 0 ? DataPathPort.DEFAULT : port;
+    return in.control().listClusters(ListClustersRequest.getDefaultInstance()).getClustersList().stream()
+        .map(Cluster::getVXLANUDPPort).filter(port -> port != 0).findFirst().orElse(DataPathPort.DEFAULT);
   }
 
   private static void print(Invocation in, NetworkCheck check) {
