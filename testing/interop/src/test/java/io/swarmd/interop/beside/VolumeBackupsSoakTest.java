@@ -254,9 +254,8 @@ class VolumeBackupsSoakTest {
       report(swarmctl("volume", "restore", "-f", "shop_files").orFail());
       assertThat(onFiles("cat rows")).isEqualTo("saved");
       container("shop_db");
-      assertThat(backups("shop_files")).hasSize(2);
+      assertThat(backups("shop_files")).as("the label keeps one").hasSize(1).doesNotContain(first);
     }
-    assertThat(report(swarmctl("volume", "backups", "shop_files").orFail())).doesNotContain(first);
   }
 
   private void deployFiles(String maxDowntime) throws IOException {
