@@ -10,9 +10,7 @@ import io.swarmd.api.v1.DeployStep.Baseline;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.route.Route;
-import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.stack.StackRecord;
-import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.model.update.HealthChecks;
 import io.swarmd.model.update.SpecChange;
 import io.swarmd.stacks.revision.ServiceTasks;
@@ -80,7 +78,7 @@ final class UpdateMethods {
     ServiceTraits next = traits(name);
     Optional<ServiceTasks> kept = before.service(name).filter(old -> !SpecChange.replacesTasks(old, next.service()))
         .map(old -> new ServiceTasks(old, before.store())).filter(old -> DeclaredPorts.changesRoute(old.traits(), next));
-    if (kept.isEmpty() || !isServer(next.spec()) || reasonNotVerified(name).isPresent()) {
+    if (kept.isEmpty() || !Specs.isServer(next.spec()) || reasonNotVerified(name).isPresent()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     return nodes.listeningPorts(kept.get()).thenApply(ports -> DeclaredPorts.brokenRoute(kept.get().traits(), next, ports));
@@ -102,18 +100,17 @@ final class UpdateMethods {
     return Overlap.ownRules(traits(name), services.values());
   }
 
-  private static boolean isServer(ServiceSpec spec) {
-    return !Schedule.isJobOrScheduled(spec) && VolumeWriter.isActive(spec);
-  }
-
   private boolean needsVerification(String name) {
     Service next = services.get(name);
-    return isServer(next.getSpec()) && predecessor(name).filter(old -> isRenamed(name) || SpecChange.replacesTasks(old, next)
+    if (!Specs.isServer(next.getSpec())) {
+      return false;
+    }
+    return predecessor(name).filter(old -> isRenamed(name) || SpecChange.replacesTasks(old, next)
         || !traits(name).declaredPorts().containsAll(new ServiceTraits(old, before.store()).declaredPorts())).isPresent();
   }
 
   private static boolean isEntryPoint(ServiceTraits service) {
-    return isServer(service.spec()) && !DeployLabels.optsOut(service.spec()) && !service.declaredPorts().isEmpty();
+    return Specs.isServer(service.spec()) && !DeployLabels.optsOut(service.spec()) && !service.declaredPorts().isEmpty();
   }
 
   private boolean isRenamed(String name) {

@@ -92,4 +92,9 @@ public final class Specs {
     return hasSameFiles && (VolumeWriter.isDatabase(current) || VolumeWriter.isDatabase(earlier))
         && !image(current).equals(image(earlier));
   }
+
+  /** Whether the service has tasks that are meant to keep running. */
+  public static boolean isServer(ServiceSpec spec) {
+    return !Schedule.isJobOrScheduled(spec) && VolumeWriter.isActive(spec);
+  }
 }

@@ -8,12 +8,12 @@ import io.swarmd.api.v1.DeployStep.Progress;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.rollout.DeployLabels;
-import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.stacks.revision.ServiceTasks;
+import io.swarmd.stacks.revision.Specs;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.time.Duration;
@@ -70,7 +70,7 @@ public final class Pass {
     }
     boolean isAdded = step.getAction() == DeployStep.Action.CREATE && revision.getVerified() && revision.getBase() != 0;
     return isAdded && tasks(step).map(ServiceTasks::traits)
-        .filter(version -> version.isVerified() && !Schedule.isJobOrScheduled(version.spec())).isPresent();
+        .filter(version -> version.isVerified() && Specs.isServer(version.spec())).isPresent();
   }
 
   /** The steps, and the services that clients use although the deploy does not list them. */
