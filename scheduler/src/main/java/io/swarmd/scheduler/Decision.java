@@ -24,7 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** The tasks as the scheduler writes them (scheduling sheet, 1.4, 1.5 and 1.7). */
+/** The tasks as the scheduler writes them (docs/reference/scheduling/nodes.md, 1.4, 1.5 and 1.7). */
 final class Decision {
 
   private Decision() {}
