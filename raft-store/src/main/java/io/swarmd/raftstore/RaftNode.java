@@ -255,7 +255,7 @@ final class RaftNode implements Incoming.Host, Outgoing.Host {
   private void stopServer() throws IOException {
     if (running != null) {
       try {
-        running.server().close();
+        running.close();
       } finally {
         running = null;
         mark.close();

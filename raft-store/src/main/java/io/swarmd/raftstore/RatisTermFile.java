@@ -3,7 +3,6 @@ package io.swarmd.raftstore;
 import io.swarmd.raftstore.recovery.TermFile;
 import io.swarmd.raftstore.state.WriteFailure;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -30,20 +29,10 @@ final class RatisTermFile implements RaftStorageMetadataFile {
   /** Replaces Ratis' writer, for which it has no setting. Call it before the server starts. */
   synchronized void installIn(RaftStorage storage) throws IOException {
     stored = storage.getMetadataFile().getMetadata();
-    try {
-      @SuppressWarnings("unchecked")
-      AtomicReference<RaftStorageMetadataFile> writer =
-          (AtomicReference<RaftStorageMetadataFile>) field(field(storage, "metaFile"), "ref");
-      writer.set(this);
-    } catch (ReflectiveOperationException unknown) {
-      throw new IOException("this version of Apache Ratis is not supported: use the one that swarmd-bom names", unknown);
-    }
-  }
-
-  private static Object field(Object owner, String name) throws ReflectiveOperationException {
-    Field field = owner.getClass().getDeclaredField(name);
-    field.setAccessible(true);
-    return field.get(owner);
+    @SuppressWarnings("unchecked")
+    AtomicReference<RaftStorageMetadataFile> writer =
+        (AtomicReference<RaftStorageMetadataFile>) RatisFields.read(storage, "metaFile", "ref");
+    writer.set(this);
   }
 
   /** Whether Ratis may be in a term that is not on disk. It must then accept no entries. */

@@ -6,6 +6,8 @@ import io.swarmd.raftstore.transport.Outgoing;
 import io.swarmd.raftstore.transport.PeerId;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -13,10 +15,25 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.AwaitForSignal;
 
 /** This manager's Ratis server while it runs. */
 record RunningNode(RaftServer server, RaftServer.Division division, RaftGroupId groupId, PeerId self, Outgoing outgoing,
     EarlyElection elections, StateComparison comparison) {
+
+  /**
+   * Stops without applying the remaining committed entries, which stay in the log. Ratis would wait for them, and forever if one
+   * of them fails during the stop.
+   */
+  void close() throws IOException {
+    try (server) {
+      Object updater = ((Supplier<?>) RatisFields.read(division, "state", "stateMachineUpdater")).get();
+      @SuppressWarnings("unchecked")
+      AtomicReference<Long> stopIndex = (AtomicReference<Long>) RatisFields.read(updater, "stopIndex");
+      stopIndex.set(Long.MIN_VALUE);
+      ((AwaitForSignal) RatisFields.read(updater, "awaitForSignal")).signal();
+    }
+  }
 
   DivisionInfo info() {
     return division.getInfo();

@@ -12,9 +12,11 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -96,6 +98,29 @@ class FailureTest {
       assertThat(node.store.failure).hasMessage("an entry that does not decode");
       assertThatThrownBy(() -> answer.get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)).isInstanceOf(ExecutionException.class);
     }
+  }
+
+  @Test
+  void anEntryThatFailsDuringTheStopDoesNotBlockIt() throws Exception {
+    TestNode node = new TestCluster(root).start(1).leader();
+    FutureTask<Void> stop = new FutureTask<>(() -> {
+      node.close();
+      return null;
+    });
+    node.store.beforePoison = () -> {
+      Thread.ofPlatform().daemon().start(stop);
+      await().atMost(WAIT_TIMEOUT).until(FailureTest::ratisWaitsForItsUpdater);
+    };
+
+    CompletableFuture<Void> answer = node.raft.log().append(MapStore.poison(node.store.leadsIn, 0));
+
+    stop.get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    assertThatThrownBy(() -> answer.get(WAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)).isInstanceOf(ExecutionException.class);
+  }
+
+  private static boolean ratisWaitsForItsUpdater() {
+    return Thread.getAllStackTraces().values().stream().map(Arrays::toString)
+        .anyMatch(stack -> stack.contains("Thread.join") && stack.contains("StateMachineUpdater.stopAndJoin"));
   }
 
   @Test

@@ -35,6 +35,8 @@ final class MapStore implements Listener {
   volatile long leadsIn;
   volatile Throwable failure;
   volatile int installs;
+  /** Runs before an entry that does not decode fails. */
+  volatile Runnable beforePoison = () -> { };
 
   static Entry entry(long term, long base, String id, String value, Object decoded) {
     byte[] name = id.getBytes(StandardCharsets.UTF_8);
@@ -66,6 +68,7 @@ final class MapStore implements Listener {
   @Override
   public synchronized Applied committed(long term, long index, byte[] bytes, Object given) {
     if (bytes[0] == POISON) {
+      beforePoison.run();
       throw new IllegalStateException("an entry that does not decode");
     }
     decoded.add(given);
