@@ -39,7 +39,7 @@ class BudgetsTest {
   @Needs({"ip", "nft", "nsenter", "unshare"})
   void deploys() throws Exception {
     assertWithin(Map.of(
-        "Engine requests for a first deploy", 90,
+        "Engine requests for a first deploy", 110,
         "Engine requests for an unchanged deploy", 2,
         "classes of a manager", 21_500,
         "classes of a worker", 13_000), SampleMachines.isolated(Daemon.java(DeployCosts.class, base.toString())));

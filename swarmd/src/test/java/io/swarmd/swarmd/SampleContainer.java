@@ -61,9 +61,10 @@ final class SampleContainer {
     endpoints().forEach(endpoint -> networks.putObject(endpoint.getKey()));
     return """
         {"Id": "%s", "Image": "%s", "Config": %s, "Mounts": [], "HostConfig": %s,
-         "State": {"Status": "%s", "ExitCode": 0, "Pid": %d, "StartedAt": "0001-01-01T00:00:00Z"},
+         "State": {"Status": "%s", "Running": %s, "ExitCode": 0, "Pid": %d, "StartedAt": "0001-01-01T00:00:00Z"},
          "NetworkSettings": {"Ports": {}, "SandboxKey": "%s", "Networks": %s}}"""
-        .formatted(name, imageId, request, request.path("HostConfig"), state, pid(), namespace(), networks);
+        .formatted(name, imageId, request, request.path("HostConfig"), state, state.equals("running"), pid(), namespace(),
+            networks);
   }
 
   private long pid() {
