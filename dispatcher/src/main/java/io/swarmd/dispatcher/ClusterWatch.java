@@ -9,7 +9,7 @@ import io.swarmd.api.Volume;
 import io.swarmd.dispatcher.session.HeartbeatPeriod;
 import io.swarmd.dispatcher.stream.Refusal;
 import io.swarmd.model.access.Policy;
-import io.swarmd.model.sticky.DataHome;
+import io.swarmd.model.data.DataHome;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.StoreView;

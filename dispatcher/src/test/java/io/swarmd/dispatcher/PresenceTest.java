@@ -8,7 +8,7 @@ import io.swarmd.api.NodeStatus;
 import io.swarmd.api.SessionMessage;
 import io.swarmd.api.TaskState;
 import io.swarmd.dispatcher.stream.Refusal.Reason;
-import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.model.data.SlotHome;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Table;
 import java.time.Duration;

@@ -6,11 +6,12 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.Volume;
 import io.swarmd.api.v1.Team;
+import io.swarmd.model.data.ExternalStorage;
+import io.swarmd.model.data.Sticky;
 import io.swarmd.model.drift.SlotVersions;
-import io.swarmd.model.mount.ExternalStorage;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.reason.TaskReason;
-import io.swarmd.model.sticky.Sticky;
+import io.swarmd.scheduler.data.PinnedTasks;
 import io.swarmd.scheduler.filter.Filters;
 import io.swarmd.scheduler.filter.JobFilter;
 import io.swarmd.scheduler.host.Charge;
@@ -20,7 +21,6 @@ import io.swarmd.scheduler.host.RecentFailures;
 import io.swarmd.scheduler.placement.Group;
 import io.swarmd.scheduler.placement.GroupKey;
 import io.swarmd.scheduler.placement.WaitingTasks;
-import io.swarmd.scheduler.sticky.StickyTasks;
 import io.swarmd.scheduler.volume.Volumes;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
@@ -34,7 +34,7 @@ import io.swarmd.store.Unit;
 import io.swarmd.store.access.Teams;
 import io.swarmd.store.backup.Drill;
 import io.swarmd.store.control.ObjectFailures;
-import io.swarmd.store.home.GroupNodes;
+import io.swarmd.store.data.GroupNodes;
 import io.swarmd.store.state.StoreState;
 import java.time.Duration;
 import java.time.Instant;
@@ -71,7 +71,7 @@ public final class Scheduler implements ControlLoop {
   private Volumes volumes;
   private WaitingTasks waiting;
   private PreassignedTasks preassigned;
-  private StickyTasks sticky;
+  private PinnedTasks sticky;
   private Quotas quotas;
   private Successors successors;
   private OutgoingTasks outgoing;
@@ -162,7 +162,7 @@ public final class Scheduler implements ControlLoop {
     hosts = new Hosts();
     volumes = new Volumes(hosts);
     forgetTeams();
-    sticky = new StickyTasks(hosts, volumes);
+    sticky = new PinnedTasks(hosts, volumes);
     successors = new Successors();
     outgoing = new OutgoingTasks();
     room = new RoomForServices(hosts, task -> Filters.of(task, volumes, quotas.teamOf(task)));
@@ -271,7 +271,7 @@ public final class Scheduler implements ControlLoop {
       case WAITING -> {
         forget(id);
         if (!sticky.add(task, current)) {
-          StickyTasks.asOrdinary(task, current).ifPresent(waiting::add);
+          PinnedTasks.asOrdinary(task, current).ifPresent(waiting::add);
         }
       }
       case PRESET -> {
@@ -379,7 +379,7 @@ public final class Scheduler implements ControlLoop {
     decidePinned(preassigned.toDecide(), task -> task, task -> hosts.find(task.getNodeId()).filter(Host::present)
         .ifPresent(host -> decidePreassigned(task, host, view, now)), pinnedJobs, now);
     sticky.takeChangedServices().forEach(serviceId -> regroup(serviceId, view, now));
-    decidePinned(sticky.decide(view), StickyTasks.Decided::task, decided -> decideSticky(decided, view, now), pinnedJobs, now);
+    decidePinned(sticky.decide(view), PinnedTasks.Decided::task, decided -> decideSticky(decided, view, now), pinnedJobs, now);
     List<Group> groups = waiting.toDecide();
     decideGroups(groups, false, view, now);
     if (!pinnedJobs.isEmpty()) {
@@ -429,13 +429,13 @@ public final class Scheduler implements ControlLoop {
     tasks.forEach(task -> observe(task, now));
   }
 
-  private void decideSticky(StickyTasks.Decided decided, StoreView view, Instant now) {
+  private void decideSticky(PinnedTasks.Decided decided, StoreView view, Instant now) {
     Task task = decided.task();
     waiting.remove(task.getId());
     switch (sticky.next(decided, quotas.teamOf(task), view)) {
-      case StickyTasks.Next.AnyNode any -> waiting.add(task);
-      case StickyTasks.Next.Wait(Optional<TaskReason> error) -> error.ifPresent(reason -> setError(task, reason, now));
-      case StickyTasks.Next.On(Host host) -> {
+      case PinnedTasks.Next.AnyNode any -> waiting.add(task);
+      case PinnedTasks.Next.Wait(Optional<TaskReason> error) -> error.ifPresent(reason -> setError(task, reason, now));
+      case PinnedTasks.Next.On(Host host) -> {
         if (admit(task, now)) {
           place(task, Decision.assign(task, host, volumes, now), true, view);
         }

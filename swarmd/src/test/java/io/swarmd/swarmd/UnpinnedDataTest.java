@@ -11,12 +11,12 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.v1.ObjectStatus;
-import io.swarmd.leader.homes.HomesFeature;
+import io.swarmd.leader.data.HomesFeature;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.data.Home;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.status.StatusRules;
-import io.swarmd.model.sticky.VolumeHome;
-import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.simulated.StoreFixture;
@@ -68,8 +68,8 @@ class UnpinnedDataTest {
 
   @Test
   void isNotNamedOnceItHasAHomeOrHasOptedOut() {
-    store.commit(VolumeHome.EXTENSION);
-    store.commit(VolumeHome.undecided("shop_data").on(store.get(Table.NODE, "w1")).resource(Optional.empty()));
+    store.commit(Home.EXTENSION);
+    store.commit(Home.undecided("shop_data").on(store.get(Table.NODE, "w1")).resource(Optional.empty()));
     db.getSpecBuilder().getAnnotationsBuilder().putLabels(VolumeNames.UNPINNED, "/wal");
 
     assertThat(notPinned()).isEmpty();

@@ -21,6 +21,10 @@ import io.swarmd.api.VolumePublishStatus;
 import io.swarmd.api.VolumeSecret;
 import io.swarmd.model.access.RenewedLogins;
 import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.data.Home;
+import io.swarmd.model.data.PlacementGroup;
+import io.swarmd.model.data.Renames;
+import io.swarmd.model.data.VolumeWriter;
 import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.feature.InternalRecord;
 import io.swarmd.model.history.ServiceHistory;
@@ -31,10 +35,6 @@ import io.swarmd.model.route.TraefikUse;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.stack.StackRecord;
 import io.swarmd.model.startorder.StartOrder;
-import io.swarmd.model.sticky.PlacementGroup;
-import io.swarmd.model.sticky.VolumeHome;
-import io.swarmd.model.storage.Renames;
-import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import java.util.ArrayList;
@@ -122,10 +122,10 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
   public static final Index<Service> SERVICE_BY_VOLUME_PATTERN = new Index<>(Table.SERVICE, "volume pattern",
       s -> hasMounts(s.getSpec().getTask()) ? Renames.patterns(s.getSpec()) : List.of());
   public static final Index<Resource> HOME_BY_VOLUME_PATTERN = new Index<>(Table.RESOURCE, "volume pattern",
-      r -> VolumeHome.of(r).map(home -> Renames.patterns(home.name())).orElse(List.of()));
+      r -> Home.of(r).map(home -> Renames.patterns(home.name())).orElse(List.of()));
 
   public static final Index<Resource> HOME_BY_NODE = new Index<>(Table.RESOURCE, "home",
-      r -> VolumeHome.of(r).map(home -> unlessEmpty(home.nodeId())).orElse(List.of()));
+      r -> Home.of(r).map(home -> unlessEmpty(home.nodeId())).orElse(List.of()));
 
   public static final Index<Volume> VOLUME_BY_SECRET = new Index<>(Table.VOLUME, "secret",
       v -> keys(v.getSpec().getSecretsList(), VolumeSecret::getSecret));

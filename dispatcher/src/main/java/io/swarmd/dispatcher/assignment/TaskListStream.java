@@ -6,7 +6,7 @@ import io.swarmd.dispatcher.stream.Outlet;
 import io.swarmd.dispatcher.stream.Refusal;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
-import io.swarmd.model.sticky.SlotVolumes;
+import io.swarmd.model.data.SlotVolumes;
 import io.swarmd.store.StoreView;
 import java.util.Collection;
 import java.util.stream.Collectors;

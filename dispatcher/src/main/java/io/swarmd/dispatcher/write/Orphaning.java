@@ -9,7 +9,7 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
-import io.swarmd.store.home.Homes;
+import io.swarmd.store.data.Homes;
 import java.util.List;
 import java.util.Optional;
 

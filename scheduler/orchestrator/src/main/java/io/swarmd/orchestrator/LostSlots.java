@@ -14,7 +14,7 @@ import io.swarmd.orchestrator.work.Writes;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
-import io.swarmd.store.home.Homes;
+import io.swarmd.store.data.Homes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;

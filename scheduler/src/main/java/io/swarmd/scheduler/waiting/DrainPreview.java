@@ -23,7 +23,7 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
-import io.swarmd.store.home.MountedVolumes;
+import io.swarmd.store.data.MountedVolumes;
 import io.swarmd.store.route.LastProxy;
 import io.swarmd.store.state.StoreState;
 import java.time.Instant;

@@ -12,7 +12,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.MovedTask;
 import io.swarmd.api.v1.PreviewDrainResponse;
 import io.swarmd.api.v1.WaitingTask;
-import io.swarmd.model.sticky.SlotHome;
+import io.swarmd.model.data.SlotHome;
 import io.swarmd.store.state.StoreState;
 import java.util.ArrayList;
 import java.util.List;

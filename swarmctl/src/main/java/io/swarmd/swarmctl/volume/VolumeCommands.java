@@ -22,6 +22,8 @@ import io.swarmd.swarmctl.command.Group;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Output;
 import io.swarmd.swarmctl.command.UsageException;
+import io.swarmd.swarmctl.data.HomeCommands;
+import io.swarmd.swarmctl.data.LocalVolumes;
 import io.swarmd.swarmctl.label.LabelChanges;
 import io.swarmd.swarmctl.listing.Choice;
 import io.swarmd.swarmctl.listing.Filters;

@@ -9,7 +9,7 @@ import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.model.backup.RestoreTests;
 import io.swarmd.model.backup.VolumeBackup;
-import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;

@@ -8,19 +8,19 @@ import io.swarmd.api.v1.LossEffect.Code;
 import io.swarmd.api.v1.LossForecast;
 import io.swarmd.api.v1.NodeLoss;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.data.Home;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.service.ServiceMode;
-import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.VisibleObjects;
 import io.swarmd.store.backup.SafeBackup;
+import io.swarmd.store.data.Homes;
+import io.swarmd.store.data.MountedVolumes;
 import io.swarmd.store.group.ManagerGroup;
-import io.swarmd.store.home.Homes;
-import io.swarmd.store.home.MountedVolumes;
 import io.swarmd.store.image.ImageCopies;
 import io.swarmd.store.image.SoleImages;
 import io.swarmd.store.route.RouteTable;
@@ -74,7 +74,7 @@ final class LossForecaster {
   private Stream<Node> mostExposed() {
     Map<String, Long> sole = services.values().stream().map(failures::nodesOf).filter(ids -> ids.size() == 1)
         .flatMap(Set::stream).collect(Collectors.groupingBy(id -> id, Collectors.counting()));
-    Set<String> withData = Homes.all(view).stream().filter(home -> isSelected(home.name())).map(VolumeHome::nodeId)
+    Set<String> withData = Homes.all(view).stream().filter(home -> isSelected(home.name())).map(Home::nodeId)
         .collect(Collectors.toSet());
     return nodes.stream().sorted(Comparator.comparing(this::losesQuorum).thenComparing(node -> withData.contains(node.getId()))
         .thenComparing(node -> sole.getOrDefault(node.getId(), 0L)).thenComparing(Node::getRole).reversed()
@@ -118,7 +118,7 @@ final class LossForecaster {
   }
 
   private boolean isSelected(String volume) {
-    return (stack.isEmpty() && view.get(Table.RESOURCE, VolumeHome.id(volume)).filter(visible::sees).isPresent())
+    return (stack.isEmpty() && view.get(Table.RESOURCE, Home.id(volume)).filter(visible::sees).isPresent())
         || MountedVolumes.users(volume, view).stream().anyMatch(user -> services.containsKey(user.getId()));
   }
 

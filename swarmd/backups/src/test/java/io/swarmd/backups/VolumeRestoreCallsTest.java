@@ -12,7 +12,7 @@ import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.VolumeBackupRequest;
 import io.swarmd.api.v1.VolumeBackupsGrpc;
 import io.swarmd.controlapi.ControlFixture;
-import io.swarmd.controlapi.home.VolumeUses;
+import io.swarmd.controlapi.data.VolumeUses;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
 import org.junit.jupiter.api.AfterEach;

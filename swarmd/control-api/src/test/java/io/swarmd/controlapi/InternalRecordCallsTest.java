@@ -21,11 +21,11 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateResourceRequest;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.v1.DoorSettings;
+import io.swarmd.model.data.Home;
+import io.swarmd.model.data.HomeData;
+import io.swarmd.model.data.SlotHome;
 import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.secret.InternalSecrets;
-import io.swarmd.model.sticky.HomeData;
-import io.swarmd.model.sticky.SlotHome;
-import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.store.Table;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -43,12 +43,12 @@ class InternalRecordCallsTest {
 
   @Test
   void volumeHomeIsNeitherRemovedNorChanged() {
-    VolumeHome home = new VolumeHome("db", "w1", "w1", "", "", "", HomeData.NEW, false);
-    control.store.commit(VolumeHome.EXTENSION, home.resource(Optional.empty()));
+    Home home = new Home("db", "w1", "w1", "", "", "", HomeData.NEW, false);
+    control.store.commit(Home.EXTENSION, home.resource(Optional.empty()));
     Resource before = stored(home.id());
 
     assertThatThrownBy(() -> remove(home.id())).hasMessageContainingAll("FAILED_PRECONDITION", "'swarmctl volume forget'");
-    assertThatThrownBy(() -> relabel(VolumeHome.undecided("db").resource(Optional.empty())))
+    assertThatThrownBy(() -> relabel(Home.undecided("db").resource(Optional.empty())))
         .hasMessageContaining("'swarmctl volume home'");
     assertThat(stored(home.id())).isEqualTo(before);
   }
@@ -69,7 +69,7 @@ class InternalRecordCallsTest {
 
     assertThatThrownBy(() -> createExtension("Swarmd.Volume-Home")).hasMessageStartingWith("FAILED_PRECONDITION");
     assertThatThrownBy(() -> control.call(stub -> stub.createResource(CreateResourceRequest.newBuilder()
-        .setKind("swarmd.volume-homes").setAnnotations(Annotations.newBuilder().setName(VolumeHome.id("db"))).build())))
+        .setKind("swarmd.volume-homes").setAnnotations(Annotations.newBuilder().setName(Home.id("db"))).build())))
         .hasMessageStartingWith("FAILED_PRECONDITION");
   }
 

@@ -32,16 +32,16 @@ import io.swarmd.api.v1.VolumeHomesGrpc;
 import io.swarmd.api.v1.VolumeHomesGrpc.VolumeHomesFutureStub;
 import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.model.access.Policy;
+import io.swarmd.model.data.Home;
+import io.swarmd.model.data.HomeData;
+import io.swarmd.model.data.LocalVolumeRow;
+import io.swarmd.model.data.SlotHome;
+import io.swarmd.model.data.Sticky;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.service.Stack;
-import io.swarmd.model.sticky.HomeData;
-import io.swarmd.model.sticky.SlotHome;
-import io.swarmd.model.sticky.Sticky;
-import io.swarmd.model.sticky.VolumeHome;
-import io.swarmd.model.volume.LocalVolumeRow;
 import io.swarmd.store.Table;
-import io.swarmd.store.home.Homes;
+import io.swarmd.store.data.Homes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -118,7 +118,7 @@ class LocalVolumesTest {
         .listLocalVolumes(ListLocalVolumesRequest.newBuilder().addAllNames(List.of(names)).build()));
   }
 
-  private Optional<VolumeHome> home(String name) {
+  private Optional<Home> home(String name) {
     return Homes.named(name, control.store.store().view());
   }
 
@@ -133,13 +133,13 @@ class LocalVolumesTest {
   @Test
   void unreadableHomeIsReplacedByAUserButNotByADeploy() {
     set("db", "a");
-    Resource.Builder damaged = control.store.get(Table.RESOURCE, VolumeHome.id("db")).toBuilder();
+    Resource.Builder damaged = control.store.get(Table.RESOURCE, Home.id("db")).toBuilder();
     damaged.getAnnotationsBuilder().clearLabels();
     control.store.commit(damaged.build());
 
-    assertThatThrownBy(() -> create(HomeGroup.newBuilder().addNames("db"))).hasMessageContaining(VolumeHome.id("db"));
+    assertThatThrownBy(() -> create(HomeGroup.newBuilder().addNames("db"))).hasMessageContaining(Home.id("db"));
     set("db", "a");
-    assertThat(home("db").map(VolumeHome::nodeId)).contains("a");
+    assertThat(home("db").map(Home::nodeId)).contains("a");
   }
 
   @Test
@@ -199,13 +199,13 @@ class LocalVolumesTest {
     task.setDesiredState(TaskState.RUNNING).getStatusBuilder().setState(TaskState.RUNNING);
     control.store.commit(task.build());
     set("data", "a");
-    String before = VolumeHome.dataId(control.store.get(Table.RESOURCE, VolumeHome.id("data")));
+    String before = Home.dataId(control.store.get(Table.RESOURCE, Home.id("data")));
 
     assertThatThrownBy(() -> set("data", "b")).hasMessageContaining("a task of db uses volume data on a");
     assertThatThrownBy(() -> set("data", "")).hasMessageContaining("swarmctl service stop db");
     change("a", node -> node.getStatusBuilder().setState(NodeStatus.State.DOWN));
     set("data", "b");
-    assertThat(VolumeHome.dataId(control.store.get(Table.RESOURCE, VolumeHome.id("data")))).isNotEqualTo(before);
+    assertThat(Home.dataId(control.store.get(Table.RESOURCE, Home.id("data")))).isNotEqualTo(before);
     set("data", "");
     assertThat(home("data").orElseThrow().isForgotten()).isTrue();
   }

@@ -19,6 +19,7 @@ import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.data.Home;
 import io.swarmd.model.image.PruneRecord;
 import io.swarmd.model.node.DiskLabels;
 import io.swarmd.model.node.ExecutorFailure;
@@ -30,7 +31,6 @@ import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.schedule.TimeLimit;
 import io.swarmd.model.secret.InternalSecrets;
-import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.simulation.cluster.SimulatedManager;
 import io.swarmd.simulation.cluster.SimulatedWorker;
 import io.swarmd.simulation.machine.TaskBehavior;
@@ -151,8 +151,8 @@ class ProblemsTest extends MonitoredSwarm {
       VolumeBackupState.Builder state = BackedUpVolumes.state("data", tx).orElseThrow().toBuilder();
       state.getLastBackupBuilder().setError(ReasonCode.DUMP_FAILED + "1: wrong password hunter2");
       tx.create(Table.SECRET, TargetSecrets.secret(BackupTarget.newBuilder().setName("offsite").build()));
-      tx.create(Table.EXTENSION, VolumeHome.EXTENSION);
-      tx.create(Table.RESOURCE, VolumeHome.undecided("data").resource(Optional.empty()));
+      tx.create(Table.EXTENSION, Home.EXTENSION);
+      tx.create(Table.RESOURCE, Home.undecided("data").resource(Optional.empty()));
       return tx.update(Table.RESOURCE, VolumeBackup.resource(state.build(), tx.get(Table.RESOURCE, VolumeBackup.id("data"))));
     });
     advance(60);
@@ -162,7 +162,7 @@ class ProblemsTest extends MonitoredSwarm {
 
   @Test
   void unreadableRecordsAreReportedAndKeptAndHoldOnlyTheirOwnTasks() {
-    Resource.Builder home = VolumeHome.undecided("data").resource(Optional.empty()).toBuilder();
+    Resource.Builder home = Home.undecided("data").resource(Optional.empty()).toBuilder();
     home.getAnnotationsBuilder().clearLabels();
     List<Resource> damaged = Stream.of(home.build(),
             VolumeBackup.resource(VolumeBackupState.newBuilder().setVolume("data").build(), Optional.empty()),

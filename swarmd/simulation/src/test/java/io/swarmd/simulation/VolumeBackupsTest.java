@@ -32,9 +32,9 @@ import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.data.Home;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.release.Release;
-import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.simulation.cluster.CheckedCluster;
@@ -45,7 +45,7 @@ import io.swarmd.simulation.network.Conditions;
 import io.swarmd.simulation.storage.SimulatedVolumeBackups;
 import io.swarmd.simulation.storage.SimulatedVolumeBackups.Data;
 import io.swarmd.store.Table;
-import io.swarmd.store.home.Homes;
+import io.swarmd.store.data.Homes;
 import io.swarmd.store.local.LocalStore;
 import io.swarmd.store.simulated.LogFaults;
 import java.time.Duration;
@@ -547,7 +547,7 @@ class VolumeBackupsTest {
     other = cluster.workers().stream().map(SimulatedWorker::nodeId).filter(id -> !id.equals(home)).findFirst().orElseThrow();
     volumes.put(List.of(home, "data"), data(100, "first", 1));
     store().update(tx -> tx.update(Table.RESOURCE, Homes.named("data", tx).orElseThrow()
-        .confirmed(data(home).stamp().orElseThrow()).resource(tx.get(Table.RESOURCE, VolumeHome.id("data")))));
+        .confirmed(data(home).stamp().orElseThrow()).resource(tx.get(Table.RESOURCE, Home.id("data")))));
   }
 
   private void loseLeader() {

@@ -20,16 +20,16 @@ import io.swarmd.api.v1.CreateHomesRequest;
 import io.swarmd.api.v1.MoveHomesRequest;
 import io.swarmd.api.v1.SetHomeRequest;
 import io.swarmd.controlapi.ControlService;
-import io.swarmd.controlapi.home.VolumeHomesService;
+import io.swarmd.controlapi.data.VolumeHomesService;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.container.SharedNamespace;
+import io.swarmd.model.data.Home;
+import io.swarmd.model.data.PlacementGroup;
+import io.swarmd.model.data.Sticky;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.Stack;
-import io.swarmd.model.sticky.PlacementGroup;
-import io.swarmd.model.sticky.Sticky;
-import io.swarmd.model.sticky.VolumeHome;
-import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.simulation.cluster.CheckedCluster;
 import io.swarmd.simulation.cluster.SimulatedManager;
@@ -38,7 +38,7 @@ import io.swarmd.simulation.machine.TaskBehavior;
 import io.swarmd.simulation.network.Conditions;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import io.swarmd.store.home.Homes;
+import io.swarmd.store.data.Homes;
 import io.swarmd.store.simulated.LogFaults;
 import io.swarmd.testtools.Seeds;
 import java.time.Duration;
@@ -123,11 +123,11 @@ class VolumeHomesTest {
     homes().setHome(SetHomeRequest.newBuilder().setName(name).setNodeId(cluster.workers().getLast().nodeId()).build(),
         answers.then(_ -> { }));
     advance(SETTLE_TIME);
-    assertThat(Homes.named(name, view()).map(VolumeHome::toCreate)).contains(true);
+    assertThat(Homes.named(name, view()).map(Home::toCreate)).contains(true);
 
     deploy(db);
     assertThat(running()).containsEntry("shop_db", home(name));
-    assertThat(Homes.named(name, view()).map(VolumeHome::toCreate)).contains(false);
+    assertThat(Homes.named(name, view()).map(Home::toCreate)).contains(false);
   }
 
   @Test

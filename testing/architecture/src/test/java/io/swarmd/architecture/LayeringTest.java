@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 class LayeringTest {
 
   private static final String[] USERS_OF_RULES = {"io.swarmd.stacks..", "io.swarmd.orchestrator..", "io.swarmd.scheduler..",
-      "io.swarmd.controlapi..", "io.swarmd.leader..", "io.swarmd.alerts..", "io.swarmd.store.move..", "io.swarmd.store.home.."};
+      "io.swarmd.controlapi..", "io.swarmd.leader..", "io.swarmd.alerts..", "io.swarmd.store.move..", "io.swarmd.store.data.."};
 
   /** The packages in the folders between {@code core/} and {@code swarmd/}: the parts. */
   private static final String[] PARTS = {

@@ -2,10 +2,10 @@ package io.swarmd.agent.docker;
 
 import io.swarmd.agent.access.TaskAccess;
 import io.swarmd.agent.docker.access.ContainerAccess;
+import io.swarmd.agent.docker.data.IncomingVolumes;
+import io.swarmd.agent.docker.data.PostgresServers;
 import io.swarmd.agent.docker.device.EngineDevices;
 import io.swarmd.agent.docker.engine.EngineRefusal;
-import io.swarmd.agent.docker.move.IncomingVolumes;
-import io.swarmd.agent.docker.move.PostgresServers;
 import io.swarmd.agent.docker.request.TaskContainer;
 import io.swarmd.agent.exec.CallOrder;
 import io.swarmd.agent.exec.ExitFailure;

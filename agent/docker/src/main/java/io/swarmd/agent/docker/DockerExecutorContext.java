@@ -1,11 +1,11 @@
 package io.swarmd.agent.docker;
 
+import io.swarmd.agent.docker.data.MountedDisks;
+import io.swarmd.agent.docker.data.VolumeMoves;
 import io.swarmd.agent.docker.engine.ContainerEvents;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.RecentAnswers;
 import io.swarmd.agent.docker.image.ImageExchange;
-import io.swarmd.agent.docker.move.MountedDisks;
-import io.swarmd.agent.docker.move.VolumeMoves;
 import io.swarmd.agent.docker.plugin.NetworkPlugin;
 import io.swarmd.agent.docker.request.TaskContainer;
 import io.swarmd.model.network.NetworkTraits;

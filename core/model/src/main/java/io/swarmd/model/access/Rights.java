@@ -3,9 +3,9 @@ package io.swarmd.model.access;
 import io.swarmd.api.Annotations;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.User;
+import io.swarmd.model.data.SlotVolumes;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.service.Stack;
-import io.swarmd.model.sticky.SlotVolumes;
-import io.swarmd.model.sticky.VolumeNames;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,8 +2,8 @@ package io.swarmd.model.backup;
 
 import io.swarmd.api.Mount;
 import io.swarmd.api.ServiceSpec;
-import io.swarmd.model.sticky.VolumeNames;
-import io.swarmd.model.storage.VolumeWriter;
+import io.swarmd.model.data.VolumeNames;
+import io.swarmd.model.data.VolumeWriter;
 import java.util.Optional;
 import java.util.stream.Stream;
 

@@ -5,9 +5,9 @@ import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
 import io.swarmd.api.v1.VolumeBackupState;
-import io.swarmd.model.sticky.HomeData;
-import io.swarmd.model.sticky.SlotHome;
-import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.data.Home;
+import io.swarmd.model.data.HomeData;
+import io.swarmd.model.data.SlotHome;
 import java.util.Optional;
 
 /** Adjusts the records about volumes when a swarm is restored: the nodes' disks have not gone back in time with it. Pure. */
@@ -17,7 +17,7 @@ public final class RestoredRecords {
   /** Returns other resources as they are. */
   public static Resource of(Resource backedUp) {
     Optional<Resource> stored = Optional.of(backedUp);
-    return VolumeHome.of(backedUp).map(home -> home.unverified().resource(stored))
+    return Home.of(backedUp).map(home -> home.unverified().resource(stored))
         .or(() -> VolumeBackup.of(backedUp).map(state -> VolumeBackup.resource(withoutPendingWork(state), stored)))
         .or(() -> ImageBackupRecord.withoutRuns(backedUp))
         .orElseGet(() -> SlotHome.of(backedUp).isPresent() ? HomeData.unverifiedSlot(backedUp) : backedUp);

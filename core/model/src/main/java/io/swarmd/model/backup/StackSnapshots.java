@@ -1,7 +1,7 @@
 package io.swarmd.model.backup;
 
 import io.swarmd.api.v1.BackupSnapshot;
-import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.data.VolumeNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

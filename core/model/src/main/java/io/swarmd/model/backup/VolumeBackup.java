@@ -8,14 +8,14 @@ import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.api.v1.VolumeRun.Step;
 import io.swarmd.api.v1.VolumeStamp;
+import io.swarmd.model.data.Home;
+import io.swarmd.model.data.SlotVolumes;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.record.InternalResources;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.schedule.PlannedTimes;
-import io.swarmd.model.sticky.SlotVolumes;
-import io.swarmd.model.sticky.VolumeHome;
-import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.Durations;
 import io.swarmd.model.time.WireTime;
@@ -55,7 +55,7 @@ public final class VolumeBackup {
   private VolumeBackup() {}
 
   public static String id(String volume) {
-    return KIND + VolumeHome.id(volume).substring(VolumeHome.KIND.length());
+    return KIND + Home.id(volume).substring(Home.KIND.length());
   }
 
   /** The volume that a restore fills. That of a directory begins with the stack's name too, and so has the same owner. */

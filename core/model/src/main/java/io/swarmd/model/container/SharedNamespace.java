@@ -2,10 +2,10 @@ package io.swarmd.model.container;
 
 import io.swarmd.api.Annotations;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.data.PlacementGroup;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.service.Stack;
-import io.swarmd.model.sticky.PlacementGroup;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;

@@ -30,6 +30,8 @@ import io.swarmd.model.backup.ImageBackupRecord;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.data.Home;
+import io.swarmd.model.data.SlotHome;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.image.PruneRecord;
 import io.swarmd.model.problem.Webhook;
@@ -39,8 +41,6 @@ import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.schedule.ExecRuns;
 import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.model.stack.StackRecord;
-import io.swarmd.model.sticky.SlotHome;
-import io.swarmd.model.sticky.VolumeHome;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -75,7 +75,7 @@ public record InternalRecord(String key, Class<? extends Message> type, Optional
           "the state of scheduled commands: change their labels with 'swarmctl service update'"),
       resource(SlotHome.EXTENSION, stored -> SlotHome.of(stored).isPresent(), Visibility.OWNERS,
           "the home of a slot: use 'swarmctl service home' or 'swarmctl service forget'"),
-      resource(VolumeHome.EXTENSION, stored -> VolumeHome.of(stored).isPresent(), Visibility.OWNERS,
+      resource(Home.EXTENSION, stored -> Home.of(stored).isPresent(), Visibility.OWNERS,
           "the home of a volume: use 'swarmctl volume home' or 'swarmctl volume forget'"),
       resource(VolumeBackup.EXTENSION, stored -> VolumeBackup.of(stored).isPresent(), Visibility.OWNERS,
           "the backup state of a volume: use 'swarmctl volume backup' or 'swarmctl volume restore'"),

@@ -2,9 +2,9 @@ package io.swarmd.model.label;
 
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.image.PruneRecord;
 import io.swarmd.model.label.Label.Target;
-import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.text.ClosestWord;
 import io.swarmd.model.text.VisibleText;
 import java.util.Comparator;

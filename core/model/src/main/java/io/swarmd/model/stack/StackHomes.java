@@ -9,7 +9,7 @@ import io.swarmd.api.v1.DeployStackRequest;
 import io.swarmd.api.v1.PlanHomesRequest;
 import io.swarmd.api.v1.PlanHomesResponse;
 import io.swarmd.api.v1.PlannedHomes;
-import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.data.VolumeNames;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

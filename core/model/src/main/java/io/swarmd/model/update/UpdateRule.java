@@ -5,7 +5,7 @@ import io.swarmd.api.UpdateConfig;
 import io.swarmd.api.UpdateConfig.FailureAction;
 import io.swarmd.api.UpdateConfig.UpdateOrder;
 import io.swarmd.api.UpdateStatus;
-import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.data.Sticky;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 

@@ -19,13 +19,13 @@ import io.swarmd.api.v1.ServiceVersions;
 import io.swarmd.api.v1.Team;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.data.Home;
+import io.swarmd.model.data.SlotHome;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.feature.InternalRecord;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.schedule.ExecRuns;
-import io.swarmd.model.sticky.SlotHome;
-import io.swarmd.model.sticky.VolumeHome;
-import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.visibility.VisibleFields;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
@@ -72,7 +72,7 @@ public final class VisibleObjects implements StoreView {
       case Volume volume -> volume.getSpec().getAnnotations();
       case Task task -> ofService(task.getServiceId()).orElse(task.getServiceAnnotations());
       case Resource resource -> serviceId(resource).flatMap(this::ofService)
-          .or(() -> VolumeHome.of(resource).map(home -> VolumeNames.owner(home.name())))
+          .or(() -> Home.of(resource).map(home -> VolumeNames.owner(home.name())))
           .or(() -> VolumeBackup.of(resource).map(state -> VolumeNames.owner(state.getVolume())))
           .orElse(Annotations.getDefaultInstance());
       default -> Annotations.getDefaultInstance();
@@ -109,7 +109,7 @@ public final class VisibleObjects implements StoreView {
       case Network network -> rights.seesAll() || NetworkTraits.ingress(network) || isAllowed(network);
       case Secret _, Config _, Volume _ -> rights.seesAll() || isAllowed(object);
       case Resource resource -> rights.seesAll()
-          && (VolumeHome.of(resource).isPresent() || resource.getKind().equals(VolumeBackup.KIND)
+          && (Home.of(resource).isPresent() || resource.getKind().equals(VolumeBackup.KIND)
               || serviceId(resource).flatMap(this::ofService).isPresent());
       case Extension extension -> InternalRecord.withKey(extension.getId())
           .filter(record -> record.visibility() == InternalRecord.Visibility.OWNERS).isPresent();

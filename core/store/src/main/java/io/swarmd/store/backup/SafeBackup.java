@@ -8,14 +8,14 @@ import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.model.backup.ImageBackupRecord;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.data.Home;
 import io.swarmd.model.feature.InternalRecord;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.node.NodeFitness;
-import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import io.swarmd.store.home.Homes;
+import io.swarmd.store.data.Homes;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
@@ -25,7 +25,7 @@ public record SafeBackup(String target, Instant time) {
 
   /** @param view has the targets, so it must not be that of a caller */
   public static Optional<SafeBackup> of(String volume, StoreView view) {
-    String home = Homes.named(volume, view).map(VolumeHome::nodeId).orElse("");
+    String home = Homes.named(volume, view).map(Home::nodeId).orElse("");
     return view.get(Table.RESOURCE, VolumeBackup.id(volume)).flatMap(VolumeBackup::of).stream()
         .flatMap(state -> view.byIdPrefix(Table.SECRET, TargetSecrets.PREFIX).stream()
             .flatMap(target -> in(target, state, home, view).stream()))

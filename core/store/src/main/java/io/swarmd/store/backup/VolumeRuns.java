@@ -4,11 +4,11 @@ import io.swarmd.api.Resource;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.model.backup.VolumeBackup;
-import io.swarmd.model.sticky.HostPaths;
-import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.data.HostPaths;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import io.swarmd.store.home.Homes;
+import io.swarmd.store.data.Homes;
 import java.util.stream.Stream;
 
 /** Finds the backups and restores that may stop a task. Pure, and looks up by key only. */

@@ -3,7 +3,7 @@ package io.swarmd.store.image;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.PullProgress;
 import io.swarmd.api.v1.ResolvedImage;
-import io.swarmd.model.mount.DeclaredVolumes;
+import io.swarmd.model.data.plan.DeclaredVolumes;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,9 +1,9 @@
 package io.swarmd.orchestrator.enforcer;
 
 import io.swarmd.api.Node;
+import io.swarmd.model.data.PlacementGroup;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
-import io.swarmd.model.sticky.PlacementGroup;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
 import io.swarmd.store.Interest;
@@ -11,7 +11,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.control.Reconciler;
-import io.swarmd.store.home.GroupNodes;
+import io.swarmd.store.data.GroupNodes;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.Set;

@@ -7,7 +7,7 @@ import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.StoreView;
-import io.swarmd.store.home.Homes;
+import io.swarmd.store.data.Homes;
 import java.time.Instant;
 
 /**

@@ -13,7 +13,7 @@ import io.swarmd.model.task.TaskTime;
 import io.swarmd.orchestrator.slot.Slots;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import io.swarmd.store.home.Homes;
+import io.swarmd.store.data.Homes;
 import io.swarmd.store.rules.TaskVerdict;
 import java.util.Collection;
 import java.util.List;

@@ -22,7 +22,7 @@ import io.swarmd.orchestrator.work.Writes;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
-import io.swarmd.store.home.Homes;
+import io.swarmd.store.data.Homes;
 import io.swarmd.store.rules.ServiceTraits;
 import io.swarmd.store.rules.TaskVerdict;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.swarmd.backups.target;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.Team;
 import io.swarmd.model.backup.TargetSecrets;
-import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;

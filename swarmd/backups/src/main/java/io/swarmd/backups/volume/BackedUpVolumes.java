@@ -19,7 +19,7 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
-import io.swarmd.store.home.Homes;
+import io.swarmd.store.data.Homes;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;

@@ -10,7 +10,7 @@ import io.swarmd.controlapi.call.Calls;
 import io.swarmd.model.backup.SnapshotHistory;
 import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.backup.StackSnapshots;
-import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Transaction;
 import java.time.Instant;

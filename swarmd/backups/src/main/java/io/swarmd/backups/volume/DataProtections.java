@@ -7,13 +7,13 @@ import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.ImageBackupRecord;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.data.Home;
 import io.swarmd.model.service.Stack;
-import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.backup.SafeBackup;
-import io.swarmd.store.home.Homes;
+import io.swarmd.store.data.Homes;
 import io.swarmd.store.image.NeededImage;
 import io.swarmd.store.stack.StoredStacks;
 import java.time.Instant;
@@ -32,7 +32,7 @@ final class DataProtections {
   static DataProtection of(StackData data, boolean isOwner, Instant now) {
     StoreView view = data.view();
     DataProtection.Builder row = DataProtection.newBuilder().setName(data.name()).setStack(data.stack())
-        .setNodeName(Homes.named(data.name(), view).map(VolumeHome::nodeName).orElse(""));
+        .setNodeName(Homes.named(data.name(), view).map(Home::nodeName).orElse(""));
     SafeBackup.of(data.name(), view)
         .ifPresent(backup -> row.setBackupTime(WireTime.timestamp(backup.time())).setBackupTarget(backup.target()));
     BackedUpVolumes.state(data.name(), view).filter(VolumeBackupState::hasTested)

@@ -4,17 +4,17 @@ import io.swarmd.api.Node;
 import io.swarmd.api.v1.VolumeBackupRequest;
 import io.swarmd.backups.target.Targets;
 import io.swarmd.controlapi.call.Refusal;
-import io.swarmd.controlapi.home.VolumeUses;
+import io.swarmd.controlapi.data.VolumeUses;
 import io.swarmd.model.access.TeamNodes;
+import io.swarmd.model.data.Home;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
-import io.swarmd.model.sticky.VolumeHome;
-import io.swarmd.model.sticky.VolumeNames;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
-import io.swarmd.store.home.Homes;
+import io.swarmd.store.data.Homes;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,7 +27,7 @@ final class RestoreNode {
   static Node of(VolumeBackupRequest request, StoreView view, StoreView visible) {
     String volume = request.getVolume();
     List<Node> able = view.all(Table.NODE).stream().filter(node -> BackedUpVolumes.inability(node).isEmpty()).toList();
-    Optional<VolumeHome> home = Homes.named(volume, view).filter(its -> !its.isForgotten());
+    Optional<Home> home = Homes.named(volume, view).filter(its -> !its.isForgotten());
     Node node = !request.getNodeId().isEmpty()
         ? view.get(Table.NODE, request.getNodeId()).orElseThrow(() -> Refusal.notFound("node", request.getNodeId()))
         : (home.isEmpty() && able.size() == 1 ? Optional.of(able.getFirst())

@@ -10,7 +10,7 @@ import io.swarmd.api.v1.VolumeStepCall;
 import io.swarmd.backups.target.Targets;
 import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.backup.VolumeBackup;
-import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.data.Home;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -38,7 +38,7 @@ final class Reviews {
     String target = state.getRun().getPlan().getTarget();
     List<VolumeBackupState> all = BackedUpVolumes.states(view);
     call.setAcceptedUntil(of(state, target).getAcceptedUntil())
-        .setHomeCreated(view.get(Table.RESOURCE, VolumeHome.id(state.getVolume())).map(home -> home.getMeta().getCreatedAt())
+        .setHomeCreated(view.get(Table.RESOURCE, Home.id(state.getVolume())).map(home -> home.getMeta().getCreatedAt())
             .orElse(WireTime.timestamp(now)))
         .setCheckRepository(!of(state, target).getDamage().isEmpty() || isCheckDue(target, all, now))
         .setReviewOnly(all.stream().map(VolumeBackupState::getRun).anyMatch(run -> isAt(Step.FETCH, target, run)));

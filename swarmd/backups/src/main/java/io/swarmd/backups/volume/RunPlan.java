@@ -11,7 +11,7 @@ import io.swarmd.model.resource.Amounts;
 import io.swarmd.model.time.Durations;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import io.swarmd.store.home.MountedVolumes;
+import io.swarmd.store.data.MountedVolumes;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -14,17 +14,17 @@ import io.swarmd.api.v1.VolumeStepAnswer;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.RestoreTests;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.data.Home;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.schedule.PlannedTimes;
-import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.ControlLoop;
 import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
-import io.swarmd.store.home.Homes;
+import io.swarmd.store.data.Homes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -87,7 +87,7 @@ final class Runs {
   }
 
   static VolumeClaim claim(String volume, StoreView view) {
-    return Homes.named(volume, view).orElse(VolumeHome.undecided(volume)).claim();
+    return Homes.named(volume, view).orElse(Home.undecided(volume)).claim();
   }
 
   /** Why the leader cancels a run that has left the queue. */
@@ -244,8 +244,8 @@ final class Runs {
       Instant now) {
     String volume = state.getVolume();
     String spare = state.getLastRestore().getSpare();
-    Optional<Resource> stored = view.get(Table.RESOURCE, VolumeHome.id(volume));
-    VolumeHome before = stored.flatMap(VolumeHome::of).orElse(VolumeHome.undecided(volume));
+    Optional<Resource> stored = view.get(Table.RESOURCE, Home.id(volume));
+    Home before = stored.flatMap(Home::of).orElse(Home.undecided(volume));
     VolumeClaim.Builder undo = before.with(before.data().verified()).claim().toBuilder();
     dropReplaced(state, node.getId(), spare);
     dropReplaced(state, node.getId(), volume);
@@ -262,7 +262,7 @@ final class Runs {
     }
     state.setUndo(undo);
     // The data was replaced, so a copy left by a move must not count as an older version of it.
-    VolumeHome home = stored.map(before::forgotten).orElse(before).on(node).withToCreate(false);
+    Home home = stored.map(before::forgotten).orElse(before).on(node).withToCreate(false);
     return Records.putting(view, Table.RESOURCE, (answer.hasStamp() ? home.confirmed(answer.getStamp()) : home).resource(stored));
   }
 

@@ -8,16 +8,16 @@ import io.swarmd.api.v1.VolumeBackupPlan;
 import io.swarmd.backups.target.Targets;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.BackupPolicies;
+import io.swarmd.model.data.Home;
+import io.swarmd.model.data.HostPaths;
+import io.swarmd.model.data.VolumeNames;
+import io.swarmd.model.data.VolumeWriter;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.service.Stack;
-import io.swarmd.model.sticky.HostPaths;
-import io.swarmd.model.sticky.VolumeHome;
-import io.swarmd.model.sticky.VolumeNames;
-import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import io.swarmd.store.home.Homes;
-import io.swarmd.store.home.MountedVolumes;
+import io.swarmd.store.data.Homes;
+import io.swarmd.store.data.MountedVolumes;
 import io.swarmd.store.stack.StoredStacks;
 import java.util.Comparator;
 import java.util.List;
@@ -63,8 +63,8 @@ record StackData(String name, List<Use> uses, StoreView view) {
   }
 
   private boolean overlapsAnotherHome() {
-    return view.byIdPrefix(Table.RESOURCE, VolumeHome.KIND + "." + stack() + ":").stream()
-        .flatMap(resource -> VolumeHome.of(resource).stream())
+    return view.byIdPrefix(Table.RESOURCE, Home.KIND + "." + stack() + ":").stream()
+        .flatMap(resource -> Home.of(resource).stream())
         .anyMatch(other -> !other.name().equals(name) && HostPaths.overlap(other.name(), name));
   }
 

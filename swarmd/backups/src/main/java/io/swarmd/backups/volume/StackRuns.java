@@ -5,7 +5,7 @@ import io.swarmd.api.v1.BackUpStackResponse;
 import io.swarmd.api.v1.VolumeBackupRequest;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.controlapi.call.Refusal;
-import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.store.Transaction;
 import java.util.function.Function;
 

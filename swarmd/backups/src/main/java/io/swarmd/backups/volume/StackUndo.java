@@ -7,11 +7,11 @@ import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.model.backup.VolumeBackup;
-import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Transaction;
-import io.swarmd.store.home.Homes;
+import io.swarmd.store.data.Homes;
 import java.util.Comparator;
 import java.util.List;
 

@@ -15,11 +15,11 @@ import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.BackupPolicies;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.data.Home;
+import io.swarmd.model.data.VolumeNames;
+import io.swarmd.model.data.VolumeWriter;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
-import io.swarmd.model.sticky.VolumeHome;
-import io.swarmd.model.sticky.VolumeNames;
-import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.model.task.TaskName;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Change;
@@ -33,7 +33,7 @@ import io.swarmd.store.control.AsyncCall;
 import io.swarmd.store.control.CallPolicy;
 import io.swarmd.store.control.CallResult;
 import io.swarmd.store.control.Reconciler;
-import io.swarmd.store.home.Homes;
+import io.swarmd.store.data.Homes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -122,7 +122,7 @@ public final class VolumeBackups extends Reconciler<String> {
       case Service service when change.wasOrIs(Service.class, any -> !VolumeWriter.mounts(any.getSpec()).isEmpty()) ->
           Stream.of((Service) old, service).flatMap(any -> volumesOf(any.getSpec(), after)).toList();
       case Resource resource when !Teams.changesPolicy(change) && !resource.getId().equals(BackupPolicies.ID) ->
-          VolumeBackup.of(resource).map(VolumeBackupState::getVolume).or(() -> VolumeHome.of(resource).map(VolumeHome::name)
+          VolumeBackup.of(resource).map(VolumeBackupState::getVolume).or(() -> Home.of(resource).map(Home::name)
               .filter(name -> BackedUpVolumes.hasPolicy(after) || BackedUpVolumes.state(name, after).isPresent()))
               .stream().toList();
       case Resource _ -> all(after);
@@ -146,7 +146,7 @@ public final class VolumeBackups extends Reconciler<String> {
 
   private static List<String> all(StoreView view) {
     return Stream.concat(BackedUpVolumes.states(view).stream().map(VolumeBackupState::getVolume),
-        BackedUpVolumes.hasPolicy(view) ? Homes.all(view).stream().map(VolumeHome::name) : Stream.empty()).toList();
+        BackedUpVolumes.hasPolicy(view) ? Homes.all(view).stream().map(Home::name) : Stream.empty()).toList();
   }
 
   @Override

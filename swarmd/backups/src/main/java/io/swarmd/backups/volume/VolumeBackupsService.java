@@ -28,7 +28,7 @@ import io.swarmd.model.access.Rights;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.backup.VolumeBackup;
-import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.proto.CallingUser;
 import io.swarmd.restic.Restic;
 import io.swarmd.store.Store;

@@ -10,10 +10,10 @@ import io.swarmd.api.v1.VolumeBackupPlan;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.data.Home;
+import io.swarmd.model.data.VolumeWriter;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.restart.RestartRule;
-import io.swarmd.model.sticky.VolumeHome;
-import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.orchestrator.work.Writes;
 import io.swarmd.store.Index;
@@ -22,7 +22,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.access.Teams;
 import io.swarmd.store.backup.VolumeRuns;
-import io.swarmd.store.home.Homes;
+import io.swarmd.store.data.Homes;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -33,8 +33,8 @@ record VolumeTasks(String volume, List<Task> tasks, StoreView view) {
 
   /** Excludes tasks on a lost node, which cannot be awaited, and tasks of global services, which have other volumes. */
   static VolumeTasks of(String volume, String nodeId, StoreView view) {
-    Optional<VolumeHome> home = Homes.named(volume, view);
-    return new VolumeTasks(volume, Stream.of(Optional.of(nodeId), home.map(VolumeHome::nodeId),
+    Optional<Home> home = Homes.named(volume, view);
+    return new VolumeTasks(volume, Stream.of(Optional.of(nodeId), home.map(Home::nodeId),
             home.flatMap(its -> Homes.carrier(its, view)).map(Task::getNodeId)).flatMap(Optional::stream)
         .distinct().filter(id -> view.get(Table.NODE, id).filter(node -> !NodeFitness.down(node)).isPresent())
         .flatMap(id -> view.find(Index.TASK_BY_NODE, id).stream())

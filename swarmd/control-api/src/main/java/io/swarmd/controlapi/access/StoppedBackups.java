@@ -6,7 +6,7 @@ import io.swarmd.model.access.Policy;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
-import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;

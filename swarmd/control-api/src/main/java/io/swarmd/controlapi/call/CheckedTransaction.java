@@ -18,12 +18,12 @@ import io.swarmd.api.v1.User;
 import io.swarmd.model.access.MemberRules;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.data.DataHome;
+import io.swarmd.model.data.Home;
+import io.swarmd.model.data.SlotHome;
 import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.node.Evacuations;
-import io.swarmd.model.sticky.DataHome;
-import io.swarmd.model.sticky.SlotHome;
-import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.update.SpecChange;
 import io.swarmd.store.Index;
@@ -88,7 +88,7 @@ final class CheckedTransaction implements Transaction {
   public <T extends Message> T create(Table<T> table, T object) {
     if (object instanceof Resource resource && isOwnHome(resource)) {
       checkNewHome(resource);
-    } else if (!isHistory(object) && !object.equals(ServiceHistory.EXTENSION) && !object.equals(VolumeHome.EXTENSION)) {
+    } else if (!isHistory(object) && !object.equals(ServiceHistory.EXTENSION) && !object.equals(Home.EXTENSION)) {
       Team team = owner("create", table, object);
       checkName(team, table, object);
       checkFields(team, table.defaultInstance(), object);
@@ -245,12 +245,12 @@ final class CheckedTransaction implements Transaction {
   }
 
   private boolean isOwnHome(Resource resource) {
-    return VolumeHome.of(resource).isPresent() && visible.owns(resource);
+    return Home.of(resource).isPresent() && visible.owns(resource);
   }
 
   private void checkNewHome(Resource home) {
     Optional<Team> team = visible.teamOf(home);
-    if (head.find(Index.RESOURCE_BY_KIND, Index.kindKey(VolumeHome.KIND)).stream()
+    if (head.find(Index.RESOURCE_BY_KIND, Index.kindKey(Home.KIND)).stream()
         .filter(other -> visible.teamOf(other).equals(team)).count() >= MAX_HOMES) {
       throw Refusal.of(Status.PERMISSION_DENIED, "team " + team.orElseThrow().getName() + " may not have more than " + MAX_HOMES
           + " volumes with a home: remove some");
@@ -266,13 +266,13 @@ final class CheckedTransaction implements Transaction {
       allowed.add(slot.forgotten().resource(Optional.of(old)));
       node.ifPresent(given -> allowed.add(SlotHome.on(given, slot.serviceId(), slot.slot()).pinnedByUser(old)));
     });
-    VolumeHome.of(old).ifPresent(volume -> {
-      List<VolumeHome> homes = new ArrayList<>();
+    Home.of(old).ifPresent(volume -> {
+      List<Home> homes = new ArrayList<>();
       if (visible.owns(old)) {
         homes.addAll(List.of(volume, volume.forgotten(old)));
         node.ifPresent(given -> homes.addAll(List.of(volume.on(given), volume.forgotten(old).on(given))));
       }
-      VolumeHome.of(asked).filter(home -> rights.operator() && head.get(Table.NODE, home.movesTo()).isPresent())
+      Home.of(asked).filter(home -> rights.operator() && head.get(Table.NODE, home.movesTo()).isPresent())
           .ifPresent(home -> homes.add(volume.movingTo(home.movesTo())));
       homes.forEach(home -> allowed.add(home.resource(Optional.of(old))));
     });
@@ -325,7 +325,7 @@ final class CheckedTransaction implements Transaction {
   private <T extends Message> Optional<T> readable(T object) {
     boolean whole = visible.owns(object)
         || rights.operator() && (object instanceof Node || object instanceof Cluster || object instanceof Task
-            || object instanceof Resource resource && VolumeHome.of(resource).isPresent())
+            || object instanceof Resource resource && Home.of(resource).isPresent())
         || isHistory(object) && writtenServices.contains(((Resource) object).getId());
     return whole ? Optional.of(object) : visible.shown(object);
   }

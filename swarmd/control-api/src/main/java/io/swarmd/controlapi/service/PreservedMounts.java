@@ -3,8 +3,8 @@ package io.swarmd.controlapi.service;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateServiceRequest;
-import io.swarmd.model.mount.GeneratedMounts;
-import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.data.Home;
+import io.swarmd.model.data.plan.GeneratedMounts;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.List;
@@ -37,7 +37,7 @@ final class PreservedMounts {
 
   /** The volumes with a home whose names begin like the generated ones of this service. */
   static List<String> homes(ServiceSpec spec, StoreView view) {
-    return view.byIdPrefix(Table.RESOURCE, VolumeHome.KIND + "." + spec.getAnnotations().getName() + ".").stream()
-        .flatMap(resource -> VolumeHome.of(resource).stream()).map(VolumeHome::name).toList();
+    return view.byIdPrefix(Table.RESOURCE, Home.KIND + "." + spec.getAnnotations().getName() + ".").stream()
+        .flatMap(resource -> Home.of(resource).stream()).map(Home::name).toList();
   }
 }

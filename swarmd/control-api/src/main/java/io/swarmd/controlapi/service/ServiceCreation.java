@@ -7,7 +7,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Version;
 import io.swarmd.controlapi.call.Refusal;
-import io.swarmd.controlapi.home.DataRules;
+import io.swarmd.controlapi.data.DataRules;
 import io.swarmd.controlapi.network.Ingress;
 import io.swarmd.controlapi.route.RouteUse;
 import io.swarmd.loop.Environment;

@@ -10,7 +10,7 @@ import io.swarmd.api.v1.CountSource;
 import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.ObjectNames;
 import io.swarmd.controlapi.call.Refusal;
-import io.swarmd.controlapi.home.DataRules;
+import io.swarmd.controlapi.data.DataRules;
 import io.swarmd.controlapi.network.Ingress;
 import io.swarmd.controlapi.route.RouteUse;
 import io.swarmd.loop.Environment;

@@ -22,7 +22,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateConfig;
 import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.Refusal;
-import io.swarmd.controlapi.home.DataRules;
+import io.swarmd.controlapi.data.DataRules;
 import io.swarmd.controlapi.listing.Listing;
 import io.swarmd.controlapi.listing.Runtimes;
 import io.swarmd.model.drift.EffectiveService;

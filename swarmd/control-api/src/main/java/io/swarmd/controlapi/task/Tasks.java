@@ -17,7 +17,7 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
-import io.swarmd.store.home.Homes;
+import io.swarmd.store.data.Homes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -11,7 +11,7 @@ import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.dockerapi.http.Target;
-import io.swarmd.model.sticky.VolumeChecks;
+import io.swarmd.model.data.VolumeChecks;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -11,7 +11,7 @@ import io.swarmd.dockerapi.http.Failure;
 import io.swarmd.dockerapi.http.Reply;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.dockerapi.local.LocalEngine;
-import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.data.VolumeNames;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

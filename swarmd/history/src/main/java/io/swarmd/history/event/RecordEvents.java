@@ -12,12 +12,12 @@ import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.model.backup.RestoreTests;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.data.DataHome;
+import io.swarmd.model.data.Home;
+import io.swarmd.model.data.SlotHome;
 import io.swarmd.model.history.EventType;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.schedule.ExecRuns;
-import io.swarmd.model.sticky.DataHome;
-import io.swarmd.model.sticky.SlotHome;
-import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.ArrayList;
@@ -37,8 +37,8 @@ final class RecordEvents {
       case VolumeBackup.KIND -> VolumeBackup.of(after).map(state ->
           volumeRuns(before.flatMap(VolumeBackup::of).orElse(VolumeBackupState.getDefaultInstance()), state, byUser))
           .orElse(List.of());
-      case VolumeHome.KIND -> before.flatMap(VolumeHome::of)
-          .flatMap(old -> VolumeHome.of(after).flatMap(home -> volumeMove(old, home, view))).stream().toList();
+      case Home.KIND -> before.flatMap(Home::of)
+          .flatMap(old -> Home.of(after).flatMap(home -> volumeMove(old, home, view))).stream().toList();
       case SlotHome.KIND -> before.flatMap(SlotHome::of)
           .flatMap(old -> SlotHome.of(after).flatMap(home -> slotMove(old, home, view))).stream().toList();
       case SwarmBackupRecord.ID -> swarmBackups(SwarmBackupRecord.read(before), SwarmBackupRecord.read(Optional.of(after)));
@@ -105,7 +105,7 @@ final class RecordEvents {
         .setDetail(EventSubject.because(run.getError()));
   }
 
-  private static Optional<StoredEvent.Builder> volumeMove(VolumeHome before, VolumeHome after, StoreView view) {
+  private static Optional<StoredEvent.Builder> volumeMove(Home before, Home after, StoreView view) {
     EventSubject volume = EventSubject.volume(after.name()).on(before.nodeId());
     if (!after.movesTo().isEmpty() && !after.movesTo().equals(before.movesTo())) {
       String target = NodeName.of(view.get(Table.NODE, after.movesTo()), after.movesTo());

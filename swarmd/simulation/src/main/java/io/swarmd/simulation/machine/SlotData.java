@@ -1,7 +1,7 @@
 package io.swarmd.simulation.machine;
 
-import io.swarmd.agent.move.VolumeGuard;
-import io.swarmd.agent.move.VolumeStamps;
+import io.swarmd.agent.data.VolumeGuard;
+import io.swarmd.agent.data.VolumeStamps;
 import io.swarmd.api.Mount;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.LocalVolumesCall;
@@ -9,12 +9,12 @@ import io.swarmd.api.v1.NodeVolumes;
 import io.swarmd.api.v1.VolumeCall;
 import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.api.v1.VolumeStamp;
-import io.swarmd.model.sticky.SlotHome;
-import io.swarmd.model.sticky.SlotVolumes;
-import io.swarmd.model.sticky.Sticky;
-import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.data.SlotHome;
+import io.swarmd.model.data.SlotVolumes;
+import io.swarmd.model.data.Sticky;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.simulation.observe.Observer;
-import io.swarmd.store.home.Homes;
+import io.swarmd.store.data.Homes;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

@@ -19,7 +19,7 @@ import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.SnapshotHistory;
 import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.backup.VolumeBackup;
-import io.swarmd.model.sticky.VolumeChecks;
+import io.swarmd.model.data.VolumeChecks;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.util.ArrayList;

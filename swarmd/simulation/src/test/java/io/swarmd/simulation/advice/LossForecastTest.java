@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarmd.alerts.StatusBoard;
 import io.swarmd.api.v1.LossEffect;
 import io.swarmd.api.v1.LossEffect.Code;
-import io.swarmd.controlapi.home.LocalVolumesService;
+import io.swarmd.controlapi.data.LocalVolumesService;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.node.NodeFitness;

@@ -10,13 +10,13 @@ import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.data.Home;
 import io.swarmd.model.status.NextStep;
-import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.simulation.storage.Disks;
 import io.swarmd.simulation.storage.StorageBehavior;
 import io.swarmd.store.Table;
 import io.swarmd.store.backup.SafeBackup;
-import io.swarmd.store.home.Homes;
+import io.swarmd.store.data.Homes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,7 +110,7 @@ class VolumeAdviceTest extends AdvisedSwarm {
 
   @Test
   void damagedRecord() {
-    String id = VolumeHome.id(VOLUME);
+    String id = Home.id(VOLUME);
     Resource.Builder home = store().view().get(Table.RESOURCE, id).orElseThrow().toBuilder().clearPayload();
     home.getAnnotationsBuilder().clearLabels();
     var _ = store().update(tx -> tx.update(Table.RESOURCE, home.build()));

@@ -5,7 +5,7 @@ import io.swarmd.api.PortConfig.PublishMode;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.model.sticky.Sticky;
+import io.swarmd.model.data.Sticky;
 import io.swarmd.orchestrator.startorder.Readiness;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;

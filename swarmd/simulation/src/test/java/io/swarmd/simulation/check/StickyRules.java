@@ -6,16 +6,16 @@ import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.model.sticky.SlotHome;
-import io.swarmd.model.sticky.Sticky;
-import io.swarmd.model.sticky.VolumeHome;
+import io.swarmd.model.data.Home;
+import io.swarmd.model.data.SlotHome;
+import io.swarmd.model.data.Sticky;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import io.swarmd.store.home.Homes;
+import io.swarmd.store.data.Homes;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -69,9 +69,9 @@ public final class StickyRules {
     if (change instanceof Change.Updated<?>(var _, Task task, Task old) && TaskStates.unassigned(old)
         && TaskStates.onAgent(task)) {
       Homes.of(task, after).forEach(home -> slots.computeIfAbsent(home.id(), id -> new Generation()).tasks.add(task.getId()));
-    } else if (change.object() instanceof Resource home && VolumeHome.of(home).isPresent() && (change instanceof Change.Deleted<?>
+    } else if (change.object() instanceof Resource home && Home.of(home).isPresent() && (change instanceof Change.Deleted<?>
         || change instanceof Change.Updated<?>(var _, var _, Resource old)
-            && !VolumeHome.dataId(old).equals(VolumeHome.dataId(home)))) {
+            && !Home.dataId(old).equals(Home.dataId(home)))) {
       slots.remove(home.getId());
     }
   }
@@ -86,7 +86,7 @@ public final class StickyRules {
   }
 
   void volumeWritten(Task task, String volume, String nodeId, long found, boolean starts) {
-    written(VolumeHome.id(volume), task.getServiceAnnotations().getName() + "." + task.getSlot() + ".", task, nodeId, found,
+    written(Home.id(volume), task.getServiceAnnotations().getName() + "." + task.getSlot() + ".", task, nodeId, found,
         starts);
   }
 

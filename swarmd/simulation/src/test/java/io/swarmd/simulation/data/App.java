@@ -4,10 +4,10 @@ import io.swarmd.api.Mount;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.TaskSpec;
 import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.data.SlotVolumes;
+import io.swarmd.model.data.Sticky;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.service.Stack;
-import io.swarmd.model.sticky.SlotVolumes;
-import io.swarmd.model.sticky.Sticky;
-import io.swarmd.model.sticky.VolumeNames;
 import java.util.Map;
 import java.util.stream.Stream;
 

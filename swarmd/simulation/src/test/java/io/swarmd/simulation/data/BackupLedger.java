@@ -15,7 +15,7 @@ import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.simulation.machine.MachineVolumes;
 import io.swarmd.simulation.storage.SimulatedVolumeBackups;
 import io.swarmd.simulation.storage.SimulatedVolumeBackups.Data;
-import io.swarmd.store.home.Homes;
+import io.swarmd.store.data.Homes;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

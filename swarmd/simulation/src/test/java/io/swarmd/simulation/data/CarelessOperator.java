@@ -10,7 +10,7 @@ import io.swarmd.backups.volume.VolumeBackupsService;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.backup.RestoredRecords;
 import io.swarmd.model.backup.TargetSecrets;
-import io.swarmd.model.sticky.DataHome;
+import io.swarmd.model.data.DataHome;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.simulation.check.Violations;
 import io.swarmd.simulation.machine.SlotData;

@@ -16,11 +16,11 @@ import io.swarmd.api.v1.HomeGroup;
 import io.swarmd.api.v1.MoveHomesRequest;
 import io.swarmd.api.v1.SetHomeRequest;
 import io.swarmd.controlapi.ControlService;
-import io.swarmd.controlapi.home.VolumeHomesService;
-import io.swarmd.model.sticky.ShownHome;
-import io.swarmd.model.sticky.SlotHome;
-import io.swarmd.model.sticky.VolumeHome;
-import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.controlapi.data.VolumeHomesService;
+import io.swarmd.model.data.Home;
+import io.swarmd.model.data.ShownHome;
+import io.swarmd.model.data.SlotHome;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -98,7 +98,7 @@ record Commands(DataSwarm swarm, Set<Protection> disabled) {
 
   Optional<Resource> home(App app) {
     return swarm.view().get(Table.RESOURCE,
-        app == App.QUEUE ? SlotHome.id(swarm.services(app).getFirst().getId(), 1) : VolumeHome.id(app.volume()));
+        app == App.QUEUE ? SlotHome.id(swarm.services(app).getFirst().getId(), 1) : Home.id(app.volume()));
   }
 
   /** @param nodeId empty to forget the home */

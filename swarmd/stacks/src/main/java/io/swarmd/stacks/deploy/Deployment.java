@@ -8,7 +8,7 @@ import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.call.DryRun;
 import io.swarmd.controlapi.call.Failure;
 import io.swarmd.controlapi.call.ManagerContext;
-import io.swarmd.controlapi.home.VolumeInventory;
+import io.swarmd.controlapi.data.VolumeInventory;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.proto.CallingUser;

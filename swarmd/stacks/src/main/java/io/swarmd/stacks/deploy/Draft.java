@@ -16,7 +16,7 @@ import io.swarmd.api.v1.TestDeploymentRequest;
 import io.swarmd.api.v1.TestedObject;
 import io.swarmd.controlapi.access.DryRunDeployment;
 import io.swarmd.controlapi.call.DryRun;
-import io.swarmd.controlapi.home.HomeRecords;
+import io.swarmd.controlapi.data.HomeRecords;
 import io.swarmd.controlapi.named.NamedObjects;
 import io.swarmd.controlapi.service.MountPlanner;
 import io.swarmd.loop.Environment;

@@ -13,7 +13,7 @@ import io.swarmd.api.v1.RevisionContent;
 import io.swarmd.api.v1.RevisionService;
 import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.call.Calls;
-import io.swarmd.controlapi.home.DataRules;
+import io.swarmd.controlapi.data.DataRules;
 import io.swarmd.controlapi.service.ServiceCreation;
 import io.swarmd.controlapi.service.ServiceUpdate;
 import io.swarmd.controlapi.service.Services;

@@ -2,8 +2,8 @@ package io.swarmd.stacks.verify;
 
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.DeployFailure;
+import io.swarmd.model.data.VolumeWriter;
 import io.swarmd.model.port.UnavailablePorts;
-import io.swarmd.model.storage.VolumeWriter;
 import io.swarmd.stacks.revision.ServiceTasks;
 import io.swarmd.stacks.revision.Specs;
 import io.swarmd.store.StoreView;

@@ -3,7 +3,7 @@ package io.swarmd.web.change;
 import io.swarmd.api.v1.VolumeBackupRequest;
 import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.model.backup.VolumeBackup;
-import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.data.VolumeNames;
 import java.util.List;
 import java.util.OptionalLong;
 

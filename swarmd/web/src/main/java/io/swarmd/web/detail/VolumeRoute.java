@@ -14,8 +14,8 @@ import io.swarmd.dockerapi.cluster.Managers;
 import io.swarmd.dockerapi.http.Call;
 import io.swarmd.dockerapi.http.Routes;
 import io.swarmd.model.backup.SnapshotTags;
+import io.swarmd.model.data.LocalVolumeRow;
 import io.swarmd.model.text.VisibleText;
-import io.swarmd.model.volume.LocalVolumeRow;
 import io.swarmd.web.entry.Entry;
 
 /** Serves the local volumes that the user may see. Nodes take seconds to measure them, so the page first gets the stored ones. */

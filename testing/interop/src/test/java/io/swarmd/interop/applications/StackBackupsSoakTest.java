@@ -8,7 +8,7 @@ import io.swarmd.interop.Swarm;
 import io.swarmd.interop.Swarmctl;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.StackCopy;
-import io.swarmd.model.sticky.VolumeNames;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.testtools.Tools;
 import io.swarmd.testtools.engine.Output;
 import java.io.IOException;

@@ -39,6 +39,10 @@ import io.swarmd.model.access.Rights;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.data.Home;
+import io.swarmd.model.data.HomeData;
+import io.swarmd.model.data.PlacementGroup;
+import io.swarmd.model.data.VolumeChecks;
 import io.swarmd.model.feature.InternalRecord;
 import io.swarmd.model.problem.Webhook;
 import io.swarmd.model.release.Release;
@@ -47,10 +51,6 @@ import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.route.RouteOptions;
 import io.swarmd.model.stack.StackRecord;
-import io.swarmd.model.sticky.HomeData;
-import io.swarmd.model.sticky.PlacementGroup;
-import io.swarmd.model.sticky.VolumeChecks;
-import io.swarmd.model.sticky.VolumeHome;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.raftstore.StoppedManager;
 import io.swarmd.raftstore.backup.BackupFile;
@@ -203,8 +203,8 @@ class ReleasedStackTest {
     if (release.number() >= 6) {
       names.add("wiki:/var/backups/wiki");
     }
-    assertThat(all(Resource.class).flatMap(stored -> VolumeHome.of(stored).stream()))
-        .extracting(VolumeHome::name, VolumeHome::nodeId, VolumeHome::nodeName, VolumeHome::toCreate)
+    assertThat(all(Resource.class).flatMap(stored -> Home.of(stored).stream()))
+        .extracting(Home::name, Home::nodeId, Home::nodeName, Home::toCreate)
         .containsExactlyInAnyOrderElementsOf(names.stream().map(name -> tuple(name, node.getId(), "m1", false)).toList());
   }
 
@@ -219,8 +219,8 @@ class ReleasedStackTest {
   private void assertVolumeIdentity() throws IOException {
     VolumeStamp stamp = VolumeStamp.parseFrom(Files.readAllBytes(directory.resolve(VolumeChecks.STAMP_FILE)));
     assertThat(stamp.getIdentity()).isNotEmpty();
-    assertThat(all(Resource.class).flatMap(stored -> VolumeHome.of(stored).stream()))
-        .extracting(VolumeHome::name, VolumeHome::data)
+    assertThat(all(Resource.class).flatMap(stored -> Home.of(stored).stream()))
+        .extracting(Home::name, Home::data)
         .contains(tuple("shop_files", HomeData.confirmed(stamp.getIdentity(), stamp.getGeneration())));
   }
 

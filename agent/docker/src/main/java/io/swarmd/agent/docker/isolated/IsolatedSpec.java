@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.swarmd.model.sticky.HostPaths;
+import io.swarmd.model.data.HostPaths;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -1,0 +1,193 @@
+package io.swarmd.agent.docker.data;
+
+import io.grpc.StatusRuntimeException;
+import io.swarmd.agent.dispatch.ManagerRpc;
+import io.swarmd.agent.docker.engine.Engine;
+import io.swarmd.agent.docker.image.ImageExchange;
+import io.swarmd.agent.docker.image.ImageSnapshots;
+import io.swarmd.api.v1.BackupTarget;
+import io.swarmd.api.v1.FolderAnswer;
+import io.swarmd.api.v1.TargetFoldersGrpc;
+import io.swarmd.api.v1.UseFolderRequest;
+import io.swarmd.api.v1.VolumeRun;
+import io.swarmd.api.v1.VolumeRun.Step;
+import io.swarmd.api.v1.VolumeStepAnswer;
+import io.swarmd.api.v1.VolumeStepCall;
+import io.swarmd.identity.file.Directories;
+import io.swarmd.model.backup.TargetSecrets;
+import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.text.VisibleText;
+import io.swarmd.model.time.WireTime;
+import io.swarmd.model.visibility.VisibleFields;
+import io.swarmd.restic.Cancellation;
+import io.swarmd.restic.LockOwner;
+import io.swarmd.restic.Restic;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs backup and restore steps. A step outlives the call that started it, and so survives a leader change. Thread-safe. */
+public final class VolumeSteps {
+
+  private static final Logger log = LoggerFactory.getLogger(VolumeSteps.class);
+  /** The leader waits longer than this. */
+  private static final int RESPONSE_TIMEOUT_SECONDS = 10;
+  /** Longer than the manager waits for the node with the directory. */
+  private static final int DIRECTORY_SECONDS = 90;
+  private static final int MAX_REMEMBERED_STEPS = 200;
+  /** The cache must not fill the disk of the node's state. */
+  private static final long MIN_FREE_BYTES = 1L << 30;
+
+  private record StepKey(String volume, VolumeRun step) {}
+
+  private record StartedStep(Future<VolumeStepAnswer> answer, Cancellation cancellation) {}
+
+  private final VolumeMoves moves;
+  private final ManagerRpc managers;
+  private final VolumeUploads uploads;
+  private final VolumeRestores restores;
+  private final RestoreTester tester;
+  private final LockOwner owner;
+  private final Optional<ImageSnapshots> images;
+  /** The oldest first. Finished ones stay, so that a late call gets their result. */
+  private final Map<StepKey, StartedStep> steps = new LinkedHashMap<>();
+
+  public VolumeSteps(Engine engine, VolumeMoves moves, Optional<MountedDisks> disks, ManagerRpc managers,
+      Optional<ImageExchange> images, String nodeId) {
+    this.moves = moves;
+    this.managers = managers;
+    this.uploads = new VolumeUploads(engine, moves, disks);
+    this.restores = new VolumeRestores(engine, moves, disks);
+    this.tester = new RestoreTester(engine, moves, uploads.copies());
+    this.owner = LockOwner.of(nodeId,
+        moves.isOpen() ? Optional.of(moves.records().directory().toAbsolutePath().getParent()) : Optional.empty());
+    this.images = images.map(ImageSnapshots::new);
+  }
+
+  /** Unpauses the containers and deletes the copies of a backup that an earlier process has left. Does not block. */
+  public void removeLeftovers() {
+    Thread.ofPlatform().daemon().name("backup-leftovers").start(() -> {
+      try {
+        if (moves.isOpen()) {
+          uploads.copies().removeLeftovers();
+        }
+      } catch (IOException | RuntimeException failure) {
+        log.debug("the next backup removes what an interrupted one has left", failure);
+      }
+    });
+  }
+
+  /** @throws IOException if the outcome is unknown; the leader then asks again */
+  public VolumeStepAnswer handle(VolumeStepCall call) throws IOException {
+    try {
+      return startOrFind(call).get(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS).toBuilder().setDone(true).build();
+    } catch (TimeoutException stillRunning) {
+      return VolumeStepAnswer.getDefaultInstance();
+    } catch (ExecutionException failure) {
+      throw new IOException(failure.getCause());
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new IOException("it is stopping", interrupted);
+    }
+  }
+
+  private synchronized Future<VolumeStepAnswer> startOrFind(VolumeStepCall call) {
+    StepKey key = new StepKey(call.getVolume(), VolumeBackup.stepOf(call.getRun()));
+    Optional<StartedStep> known = Optional.ofNullable(steps.get(key));
+    Cancellation cancellation = known.map(StartedStep::cancellation).orElseGet(Cancellation::new);
+    if (!call.getRun().getCancelReason().isEmpty()) {
+      cancellation.cancel(call.getRun().getCancelReason());
+    }
+    if (known.isPresent() && known.get().answer().state() != Future.State.FAILED) {
+      return known.get().answer();
+    }
+    if (call.hasDowntimeLeft()) {
+      cancellation.cancelAfter(WireTime.duration(call.getDowntimeLeft()), VolumeBackup.downtimeExceeded(call.getRun()));
+    }
+    if (steps.size() >= MAX_REMEMBERED_STEPS) {
+      steps.values().stream().filter(step -> step.answer().isDone()).findFirst().ifPresent(steps.values()::remove);
+    }
+    FutureTask<VolumeStepAnswer> work = new FutureTask<>(() -> run(call, cancellation));
+    steps.put(key, new StartedStep(work, cancellation));
+    Thread.ofPlatform().daemon().name("volume-backup").start(work);
+    return work;
+  }
+
+  private VolumeStepAnswer run(VolumeStepCall call, Cancellation cancellation) throws IOException {
+    VolumeRun run = call.getRun();
+    VolumeStepAnswer answer =
+        run.getStep() == Step.SWAP ? restores.swap(call, cancellation) : runRestic(call, cancellation);
+    if (!answer.getError().isEmpty()) {
+      log.warn("volume {}: {}", call.getVolume(), VisibleText.value(
+          VolumeBackup.failure(run.toBuilder().setError(VisibleFields.withoutOutput(answer.getError())).build())));
+    }
+    return answer;
+  }
+
+  private VolumeStepAnswer runRestic(VolumeStepCall call, Cancellation cancellation) {
+    try {
+      Restic restic = new Restic(call.getTarget(), Restic.DEFAULT_IDLE_TIMEOUT, (target, step) -> useDirectory(
+          UseFolderRequest.newBuilder().setVolume(call.getVolume()).setTarget(target.getName()).setCall(step).build()),
+          cache(call.getTarget()), cancellation, owner);
+      if (call.hasImage()) {
+        return images.orElseThrow(() -> new IOException("its node does not exchange images")).run(call, restic);
+      }
+      if (call.getRun().getIsTest()) {
+        return VolumeStepAnswer.newBuilder().setTest(tester.run(call, restic)).build();
+      }
+      switch (call.getRun().getStep()) {
+        case CHECK -> uploads.check(call, restic);
+        case SAVE -> uploads.save(call, restic);
+        case FETCH -> restores.fetch(call, restic);
+        case TIDY -> {
+          return new RepositoryUpkeep(call, restic).run();
+        }
+        default -> throw new IOException("its node does not support this step: upgrade its swarmd");
+      }
+      return VolumeStepAnswer.getDefaultInstance();
+    } catch (IOException | RuntimeException failure) {
+      return failed(failure);
+    }
+  }
+
+  static VolumeStepAnswer failed(Exception failure) {
+    return VolumeStepAnswer.newBuilder().setError(Objects.requireNonNullElse(failure.getMessage(), failure.toString())).build();
+  }
+
+  /** One for each target, as a team's server could claim the id of another repository. */
+  private Optional<Path> cache(BackupTarget target) {
+    if (!moves.isOpen() || !TargetSecrets.isName(target.getName())) {
+      return Optional.empty();
+    }
+    Path cache = moves.records().directory().toAbsolutePath().resolveSibling("restic-cache").resolve(target.getName());
+    try {
+      if (Files.createDirectories(cache).toFile().getUsableSpace() >= MIN_FREE_BYTES) {
+        return Optional.of(cache);
+      }
+      Directories.deleteTree(cache);
+    } catch (IOException unwritable) {
+      log.debug("restic runs without a cache", unwritable);
+    }
+    return Optional.empty();
+  }
+
+  private FolderAnswer useDirectory(UseFolderRequest request) throws IOException {
+    try {
+      return managers.call(manager ->
+          TargetFoldersGrpc.newBlockingStub(manager).withDeadlineAfter(DIRECTORY_SECONDS, TimeUnit.SECONDS).useFolder(request));
+    } catch (StatusRuntimeException failure) {
+      throw new IOException(ManagerRpc.reason(failure.getStatus()), failure);
+    }
+  }
+}

@@ -1,2 +1,0 @@
-/** Copies the volumes of sticky slots between the Engines of two nodes. */
-package io.swarmd.agent.docker.move;

@@ -1,0 +1,68 @@
+package io.swarmd.orchestrator.data;
+
+import io.swarmd.api.Task;
+import io.swarmd.model.data.SlotHome;
+import io.swarmd.model.task.Slot;
+import io.swarmd.model.task.TaskStates;
+import io.swarmd.orchestrator.replicated.ReplicaSlot;
+import io.swarmd.orchestrator.replicated.ReplicatedPlan;
+import io.swarmd.orchestrator.slot.Slots;
+import io.swarmd.store.Change;
+import io.swarmd.store.StoreView;
+import io.swarmd.store.Table;
+import io.swarmd.store.data.Homes;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/** Decides which slots a sticky service has. A slot number identifies data, so it does not depend on task states. Pure. */
+public final class StickyPlan {
+
+  private StickyPlan() {}
+
+  public static List<SlotHome> homes(String serviceId, StoreView view) {
+    return SlotHome.of(view.byIdPrefix(Table.RESOURCE, SlotHome.prefix(serviceId)));
+  }
+
+  /** As {@link ReplicatedPlan#of}, by docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.2.3. */
+  public static ReplicatedPlan of(long replicas, Collection<Task> tasks, UnaryOperator<List<Task>> updatable,
+      List<SlotHome> homes) {
+    Map<Long, List<Task>> slots = tasks.stream().collect(Collectors.groupingBy(Task::getSlot, TreeMap::new, Collectors.toList()));
+    Stream<Long> inUse = slots.keySet().stream().filter(number -> !slots.get(number).stream().allMatch(TaskStates::leaving));
+    Set<Long> numbers = Stream.concat(Stream.concat(inUse, homes.stream().map(SlotHome::slot)),
+        LongStream.rangeClosed(1, replicas).boxed()).distinct().limit(replicas).collect(Collectors.toCollection(TreeSet::new));
+    List<Long> create = new ArrayList<>();
+    List<ReplicaSlot> keep = new ArrayList<>();
+    for (long number : numbers) {
+      List<Task> all = slots.getOrDefault(number, List.of());
+      List<Task> standing = all.isEmpty() ? all : updatable.apply(all);
+      if (standing.isEmpty()) {
+        create.add(number);
+      } else {
+        keep.add(new ReplicaSlot(number, standing, all));
+      }
+    }
+    return new ReplicatedPlan(create, keep, tasks.stream()
+        .filter(task -> !numbers.contains(task.getSlot()) && !TaskStates.leaving(task))
+        .collect(Collectors.groupingBy(Task::getSlot, TreeMap::new, Collectors.toList())));
+  }
+
+  /**
+   * Whether the change leaves a slot with data without a task that should run. Other loops do not end such tasks, but ask them to
+   * stop (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.3.3).
+   */
+  public static boolean empties(Task task, Change<?> change, StoreView view) {
+    return !TaskStates.wanted(task) && change instanceof Change.Updated<?> updated && updated.old() instanceof Task old
+        && TaskStates.wanted(old)
+        && (!task.getCopyFromNodeId().isEmpty() || Homes.keepsData(task, view))
+        && Slots.tasks(Slot.of(task), view).stream().noneMatch(TaskStates::wanted);
+  }
+}

@@ -1,0 +1,2 @@
+/** The commands for local volumes, directories and their homes. */
+package io.swarmd.swarmctl.data;
