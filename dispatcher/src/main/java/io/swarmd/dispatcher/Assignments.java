@@ -8,7 +8,7 @@ import io.swarmd.dispatcher.assignment.TaskStream;
 import io.swarmd.dispatcher.secret.DriverSecrets;
 import io.swarmd.dispatcher.stream.Refusal;
 import io.swarmd.dispatcher.stream.StreamHandle;
-import io.swarmd.model.data.DataHome;
+import io.swarmd.model.data.Home;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
@@ -98,7 +98,7 @@ final class Assignments {
   }
 
   /** Sends the new claims to the tasks on a volume's former or present home. */
-  void homeChanged(DataHome home) {
+  void homeChanged(Home home) {
     Homes.tasksOn(home, view).forEach(this::send);
   }
 

@@ -9,7 +9,7 @@ import io.swarmd.api.Volume;
 import io.swarmd.dispatcher.session.HeartbeatPeriod;
 import io.swarmd.dispatcher.stream.Refusal;
 import io.swarmd.model.access.Policy;
-import io.swarmd.model.data.DataHome;
+import io.swarmd.model.data.Home;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.StoreView;
@@ -83,8 +83,8 @@ final class ClusterWatch implements Subscription.Watcher {
   }
 
   private void resourceChanged(Resource before, Resource after) {
-    DataHome.of(before).ifPresent(former -> downNodes.lookAgain(former.nodeId()));
-    Stream.of(before, after).flatMap(resource -> DataHome.of(resource).stream()).distinct().forEach(assignments::homeChanged);
+    Home.of(before).ifPresent(former -> downNodes.lookAgain(former.nodeId()));
+    Stream.of(before, after).flatMap(resource -> Home.of(resource).stream()).distinct().forEach(assignments::homeChanged);
   }
 
   private void nodeChanged(String nodeId, Change<?> change) {

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Timestamp;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
+import io.swarmd.api.Service;
 import io.swarmd.api.SessionMessage;
 import io.swarmd.api.TaskState;
 import io.swarmd.dispatcher.stream.Refusal.Reason;
-import io.swarmd.model.data.SlotHome;
+import io.swarmd.model.data.Home;
+import io.swarmd.model.data.Sticky;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.Table;
 import java.time.Duration;
@@ -140,20 +142,25 @@ class PresenceTest {
 
   @Test
   void aTaskWithTheDataOfItsSlotIsGivenUpOnceTheSlotLetsGo() {
-    SlotHome first = new SlotHome("db", 1, "n1", "n1");
-    SlotHome second = new SlotHome("db", 2, "n1", "n1");
-    fixture.commit(SlotHome.EXTENSION, first.resource(Optional.empty()), second.resource(Optional.empty()),
-        Samples.task("db1", "n1", TaskState.RUNNING).toBuilder().setServiceId("db").setSlot(1).build(),
-        Samples.task("db2", "n1", TaskState.RUNNING).toBuilder().setServiceId("db").setSlot(2).build());
+    Home first = Home.undecided("db.1@").on("n1", "n1");
+    Home second = Home.undecided("db.2@").on("n1", "n1");
+    Service.Builder db = Service.newBuilder().setId("db");
+    db.getSpecBuilder().getReplicatedBuilder().setReplicas(2);
+    db.getSpecBuilder().getAnnotationsBuilder().setName("db").putLabels(Sticky.LABEL, "true");
+    fixture.commit(db.build(), Home.EXTENSION, first.resource(Optional.empty()), second.resource(Optional.empty()));
+    for (int slot = 1; slot <= 2; slot++) {
+      fixture.commit(Samples.task("db" + slot, "n1", TaskState.RUNNING).toBuilder().setServiceId("db").setSlot(slot)
+          .setServiceAnnotations(db.getSpec().getAnnotations()).build());
+    }
     fixture.environment.runFor(Duration.ofHours(25));
     assertThat(fixture.state("db1")).isEqualTo(TaskState.RUNNING);
 
-    fixture.commit(first.forgotten().resource(Optional.empty()));
+    fixture.commit(first.on("", "").resource(Optional.empty()));
     fixture.environment.runFor(Duration.ofSeconds(1));
     assertThat(fixture.state("db1")).isEqualTo(TaskState.ORPHANED);
     assertThat(fixture.state("db2")).isEqualTo(TaskState.RUNNING);
 
-    fixture.store.delete(Table.RESOURCE, SlotHome.id("db", 2));
+    fixture.store.delete(Table.RESOURCE, second.id());
     fixture.environment.runFor(Duration.ofSeconds(1));
     assertThat(fixture.state("db2")).isEqualTo(TaskState.ORPHANED);
   }

@@ -15,6 +15,7 @@ import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.data.SharedDatabases;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -31,7 +32,7 @@ public record Predecessor(Task task, String reason, boolean lasting) {
     if (service.isEmpty() || pending.hasJobIteration()) {
       return Optional.empty();
     }
-    NodeLoss policy = NodeLoss.of(service.get().getSpec().getAnnotations());
+    NodeLoss policy = SharedDatabases.policy(pending, service.get(), view);
     for (Task other : candidates(pending, policy, view)) {
       Optional<Predecessor> found = !TaskStates.onAgent(other) ? Optional.empty()
           : view.get(Table.NODE, other.getNodeId()).flatMap(node -> of(other, node, policy));
@@ -65,7 +66,8 @@ public record Predecessor(Task task, String reason, boolean lasting) {
       return Optional.of("it cannot stop the previous task by itself; if it is off, remove it from the swarm");
     }
     if (policy == NodeLoss.WAIT && NodeFitness.mayReturn(node)) {
-      return Optional.of("the service has " + NodeLoss.LABEL + "=wait; drain the node to replace its tasks");
+      return Optional.of((NodeLoss.of(other) == NodeLoss.WAIT ? "the service has " + NodeLoss.LABEL + "=wait"
+          : "its previous task may still use the same files") + "; drain the node to replace its tasks");
     }
     return NodeFitness.held(node) && TaskStates.lost(other)
         ? Optional.of("most nodes were lost at once; drain the node to replace its tasks now") : Optional.empty();

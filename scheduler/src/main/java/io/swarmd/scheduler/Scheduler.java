@@ -499,7 +499,7 @@ public final class Scheduler implements ControlLoop {
     quotas.count(after, team);
     Predicate<StoreView> sameTeam = head -> Teams.of(before, head).equals(team);
     propose(sticky.decisionOf(before.getId())
-        .map(slot -> slot.guard(Decision.placement(slot.placed(after), seen, sameTeam), seen, view))
+        .map(slot -> slot.guard(Decision.placement(after, seen, sameTeam), seen, view))
         .orElseGet(() -> Decision.placement(after, seen, sameTeam)), before);
   }
 

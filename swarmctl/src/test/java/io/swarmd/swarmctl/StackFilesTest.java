@@ -14,6 +14,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.PackedFile;
 import io.swarmd.api.v1.PackedFolder;
+import io.swarmd.model.data.FileMerge;
 import io.swarmd.model.files.PackedFiles;
 import io.swarmd.model.files.Upload;
 import io.swarmd.model.node.NetworkCarrier;
@@ -26,6 +27,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -167,7 +169,7 @@ class StackFilesTest {
   }
 
   @Test
-  void oversizedBindStaysOnNodeAndIsRejectedRemotely() throws IOException {
+  void oversizedBindIsRejectedEverywhere() throws IOException {
     writeNoise("big/noise", 1100 << 10);
 
     assertRejected(
@@ -175,8 +177,7 @@ class StackFilesTest {
         + "mount a volume", web("./big:/big:ro"), FROM_A_LAPTOP);
     assertRejected("mounts ./missing, which does not exist: create it, or remove the mount", web("./missing:/m:ro"),
         FROM_A_LAPTOP);
-    assertThat(container(deploy(web("./big:/big:ro"))).getMounts(0).getSource()).isEqualTo(directory + "/big");
-    assertThat(line.err).contains("mounts ./big from this node, and does not upload it: it has 1100 KiB packed");
+    assertRejected("cannot send ./big with the stack", web("./big:/big:ro"));
   }
 
   @Test
@@ -194,25 +195,34 @@ class StackFilesTest {
   }
 
   @Test
-  void remoteDeploySeedsVolumeOnceFromWritableDirectory() throws IOException {
+  void remoteDeploySendsAWritableDirectoryIntoAVolume() throws IOException {
     Path file = write("data/a", "rw-r--r--", "1");
     ServiceSpec first = deploy(web("./data:/data"), FROM_A_LAPTOP);
     Mount mount = container(first).getMounts(0);
     assertThat(mount.getType()).isEqualTo(Mount.Type.VOLUME);
     assertThat(mount.getVolumeOptions().getNocopy()).isTrue();
     assertThat(container(first).getConfigs(0).getFile().getName()).isEqualTo("/data");
-    assertThat(line.err).contains("becomes the volume " + mount.getSource() + ", which is filled from ./data once");
-
     assertThat(deploy(web("./data:/data"), FROM_A_LAPTOP)).isEqualTo(first);
     assertThat(line.err).doesNotContain("./data");
     Files.writeString(file, "2");
     assertThat(deploy(web("./data:/data"))).as("also when typed on a node").isEqualTo(first);
-    assertThat(line.deploys.last().getUsedSeedsList()).containsExactly(container(first).getConfigs(0).getConfigName());
-    assertThat(line.err).contains("is the volume " + mount.getSource() + ", which does not receive changes to ./data");
+    assertThat(FileMerge.digests(PackedFiles.unpack(line.deploys.last().getConfigs(0).getData())))
+        .containsEntry("a", FileMerge.ofContent(Files.readAllBytes(file)));
   }
 
   @Test
-  void runningServicesKeepTheirBindsAndDataIsNeverSent() throws IOException {
+  void nothingIsSentIntoADatabaseAfterTheFirstCopy() throws IOException {
+    write("pg/PG_VERSION", "rw-r--r--", "17");
+    String services = "web: {image: postgres, volumes: ['./pg:/var/lib/postgresql/data']}";
+    ServiceSpec first = deploy(services, FROM_A_LAPTOP);
+    write("pg/more", "rw-r--r--", "written by a local server");
+
+    assertThat(deploy(services, FROM_A_LAPTOP)).isEqualTo(first);
+    assertThat(line.deploys.last().getConfigsList()).isEmpty();
+  }
+
+  @Test
+  void directoryThatIsUsedInPlaceStaysThere() throws IOException {
     write("conf/a", "rw-r--r--", "a");
     write("data/a", "rw-r--r--", "a");
     ServiceSpec.Builder running = deploy("web: {image: nginx}").toBuilder();
@@ -223,11 +233,10 @@ class StackFilesTest {
     keep(running.build());
     String services = web("./conf:/conf:ro", "./data:/data");
 
-    assertThat(deploy(services, FROM_A_LAPTOP)).isEqualTo(running.build());
-    assertThat(line.err).contains("mounts /srv/shop/conf from the node that runs the task, as before: deploy with --send-files");
-    ContainerSpec sent = container(deploy(services, "--send-files", FROM_A_LAPTOP[0], FROM_A_LAPTOP[1]));
-    assertThat(sent.getMountsList()).extracting(Mount::getSource).containsExactly("/srv/shop/data");
-    assertThat(sent.getConfigsCount()).isOne();
+    ContainerSpec fromLaptop = container(deploy(services, FROM_A_LAPTOP));
+    assertThat(fromLaptop.getMountsList()).extracting(Mount::getSource).containsExactly("/srv/shop/data");
+    assertThat(fromLaptop.getConfigsList()).extracting(config -> config.getFile().getName()).containsExactly("/conf", "/data");
+    assertThat(line.deploys.last().getDataDirectoriesMap()).isEqualTo(Map.of("/srv/shop/data", "./data"));
   }
 
   @Test
@@ -272,7 +281,7 @@ class StackFilesTest {
     Files.writeString(directory.resolve("compose.yaml"), "secrets: {key: {file: site/key}}", StandardOpenOption.APPEND);
 
     assertThat(line.run(command)).isEqualTo(255);
-    assertThat(line.err).contains("it is too large to be encrypted, and has the secret ./site/key; move that file out of it");
+    assertThat(line.err).contains("it is too large to be encrypted, and has the secret ./site/key; move private files out of it");
   }
 
   @ParameterizedTest

@@ -20,7 +20,10 @@ import io.swarmd.api.v1.LocalVolumesGrpc;
 import io.swarmd.api.v1.PlanDrainRequest;
 import io.swarmd.api.v1.PlanDrainResponse;
 import io.swarmd.api.v1.PlanMountsResponse;
+import io.swarmd.api.v1.RemoveLocalVolumeRequest;
+import io.swarmd.api.v1.RemoveLocalVolumeResponse;
 import io.swarmd.api.v1.VolumeCopy;
+import io.swarmd.api.v1.VolumeHomesGrpc;
 import io.swarmd.model.data.DrainPlan;
 import io.swarmd.model.data.Sticky;
 import io.swarmd.model.data.plan.DeclaredVolumes;
@@ -43,7 +46,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a deploy and a drain do about local volumes (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.10). */
+/** What a deploy and a drain do about local volumes (docs/reference/orchestration/homes.md, 24.6). */
 class StackVolumesTest {
 
   private static final String DB = "db: {image: db, volumes: ['data:/data']}";
@@ -52,7 +55,7 @@ class StackVolumesTest {
   private final ListLocalVolumesResponse.Builder answer = ListLocalVolumesResponse.newBuilder().setNodeId("m1");
   private final List<HomeGroup> made = new ArrayList<>();
   private final Map<String, List<String>> declared = new TreeMap<>();
-  private final CommandLineFixture line = new CommandLineFixture(new Lists());
+  private final CommandLineFixture line = new CommandLineFixture(new Lists(), new Removals());
   @TempDir private Path directory;
 
   private final class Lists extends LocalVolumesGrpc.LocalVolumesImplBase {
@@ -65,6 +68,14 @@ class StackVolumesTest {
     public void planDrain(PlanDrainRequest request, StreamObserver<PlanDrainResponse> observer) {
       List<LocalVolume> all = list(ListLocalVolumesRequest.getDefaultInstance()).getVolumesList();
       line.control.answer(observer, new DrainPlan(line.control.nodes.getLast(), all, _ -> Sticky.OFF).evacuation(false));
+    }
+  }
+
+  private final class Removals extends VolumeHomesGrpc.VolumeHomesImplBase {
+    @Override
+    public void removeLocalVolume(RemoveLocalVolumeRequest request, StreamObserver<RemoveLocalVolumeResponse> observer) {
+      volumes.remove(request.getName());
+      line.control.answer(observer, RemoveLocalVolumeResponse.getDefaultInstance());
     }
   }
 
@@ -178,8 +189,7 @@ class StackVolumesTest {
 
     volume("shop_more").clearCopies();
     runs(DB);
-    assertRejected(services, "joins a placement group, which could move tasks away from volume shop_data");
-    assertThat(deploy(services, "--keep-data")).isZero();
+    assertThat(deploy(services)).isZero();
     assertThat(made).containsExactly(HomeGroup.newBuilder().addNames("shop_data").addNames("shop_more").setNodeId("w1").build());
   }
 
@@ -249,7 +259,8 @@ class StackVolumesTest {
   void dataIsNotLeftBehindUnnoticed() throws IOException {
     runs("db: {image: db, volumes: ['/old/rows:/data']}");
     home("shop:/old/rows", "w1");
-    assertRejected("db: {image: db, volumes: ['./rows:/data']}", "has its data in directory /old/rows on w1");
+    assertThat(deploy("db: {image: db, volumes: ['./rows:/data']}")).isZero();
+    assertThat(created().getTask().getContainer().getMounts(0).getSource()).isEqualTo("/old/rows");
 
     assertThat(deploy("db: {image: db, volumes: ['more:/data']}")).isZero();
     assertThat(line.err).contains("the stack no longer mounts directory /old/rows on w1");
@@ -266,15 +277,12 @@ class StackVolumesTest {
   }
 
   @Test
-  void stackThatRunsIsLeftAloneUntilItsDataIsKept() throws IOException {
+  void stackThatRunsIsPinnedWithoutARestart() throws IOException {
     String service = "db: {image: db, volumes: ['data:/data', /logs]}";
     runs(service);
     ServiceSpec before = created();
 
     assertThat(deploy(service)).isZero();
-    assertThat(line.err).contains("volume shop_data has no home", "--keep-data", "an empty volume at /logs");
-    assertThat(made).isEmpty();
-    assertThat(deploy(service, "--keep-data")).isZero();
     assertThat(made).containsExactly(HomeGroup.newBuilder().addNames("shop_data").setNodeId("w1").build());
     assertThat(created().getTask()).isEqualTo(before.getTask());
   }
@@ -319,10 +327,6 @@ class StackVolumesTest {
   @Test
   void drainNamesTheVolumes() throws IOException {
     runs(DB);
-    line.shows("node", "drain", "w1");
-    assertThat(line.err).contains("volume shop_data has no home: shop_db will start elsewhere without its data");
-
-    line.control.changes.clear();
     home("shop_data", "w1");
     assertThat(line.run("node", "drain", "w1")).isNotZero();
     assertThat(line.err).contains("w1 has volume shop_data (shop_db). Add --move-data");
@@ -384,6 +388,23 @@ class StackVolumesTest {
     assertThat(deploy("db: {image: db, user: a}")).isZero();
 
     assertThat(updatedMounts()).isEmpty();
-    assertThat(line.err).contains("each new task of shop_db has an empty volume at /data (a VOLUME of its image)");
+    assertThat(line.err).contains("on another node, a task of shop_db has an empty volume at /data (a VOLUME of its image)");
+  }
+
+  @Test
+  void removalWithVolumesNamesThemAndLeavesThoseOfOthers() throws IOException {
+    runs(DB);
+    copy("shop_data", "w1").setStack("shop");
+    copy("shop_external", "w1");
+    copy("shop_shared", "w1").setStack("shop");
+    volume("shop_shared").addUsersBuilder().setServiceId("other-id").setServiceName("blog_db");
+    line.control.changes.clear();
+
+    assertThat(line.run("stack", "rm", "--volumes", "shop")).isNotZero();
+    assertThat(line.err).contains("This deletes all data of volume shop_data on w1").doesNotContain("external", "shared");
+    assertThat(line.control.changes).isEmpty();
+
+    assertThat(line.run("stack", "rm", "--volumes", "--yes", "shop")).as(line.err).isZero();
+    assertThat(volumes).containsOnlyKeys("shop_external", "shop_shared");
   }
 }

@@ -2,17 +2,27 @@ package io.swarmd.swarmctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarmd.api.ListTasksRequest;
+import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeSpec.Availability;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Service;
-import io.swarmd.api.Task;
-import io.swarmd.api.TaskState;
-import io.swarmd.api.UpdateResourceRequest;
-import io.swarmd.model.data.SlotHome;
+import io.swarmd.api.v1.DrainNodesRequest;
+import io.swarmd.api.v1.DrainNodesResponse;
+import io.swarmd.api.v1.ListLocalVolumesRequest;
+import io.swarmd.api.v1.ListLocalVolumesResponse;
+import io.swarmd.api.v1.LocalVolume;
+import io.swarmd.api.v1.LocalVolumesGrpc;
+import io.swarmd.api.v1.PlanDrainRequest;
+import io.swarmd.api.v1.PlanDrainResponse;
+import io.swarmd.api.v1.SetHomeRequest;
+import io.swarmd.api.v1.SetHomeResponse;
+import io.swarmd.api.v1.VolumeHomesGrpc;
+import io.swarmd.api.v1.VolumeUser;
+import io.swarmd.model.data.DrainPlan;
 import io.swarmd.model.data.Sticky;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -23,8 +33,46 @@ import org.junit.jupiter.api.Test;
 class StickySlotsTest {
 
   private static final String WAITS = "waits for a, which has its data: it is down";
+  private static final SetHomeRequest SLOT = SetHomeRequest.newBuilder().setServiceId("db-id").setSlot(1).build();
 
-  private final CommandLineFixture line = new CommandLineFixture();
+  private final LocalVolume.Builder home = LocalVolume.newBuilder().setName("db.1@data").setHasHome(true).setNodeId("a-id")
+      .setNodeName("a").addUsers(VolumeUser.newBuilder().setServiceId("db-id").setServiceName("db").addSlots(1));
+  private final Queue<Runnable> beforeLists = new ArrayDeque<>();
+  private final List<SetHomeRequest> changes = new ArrayList<>();
+  private final CommandLineFixture line = new CommandLineFixture(new Lists(), new Changes());
+
+  private final class Lists extends LocalVolumesGrpc.LocalVolumesImplBase {
+
+    @Override
+    public void listLocalVolumes(ListLocalVolumesRequest request, StreamObserver<ListLocalVolumesResponse> observer) {
+      Optional.ofNullable(beforeLists.poll()).ifPresent(Runnable::run);
+      line.control.answer(observer, ListLocalVolumesResponse.newBuilder().addVolumes(home).build());
+    }
+
+    @Override
+    public void planDrain(PlanDrainRequest request, StreamObserver<PlanDrainResponse> observer) {
+      Sticky mode = Sticky.of(line.control.services.getFirst().getSpec());
+      line.control.answer(observer,
+          new DrainPlan(line.control.nodes.getFirst(), List.of(home.build()), _ -> mode).evacuation(false));
+    }
+  }
+
+  private final class Changes extends VolumeHomesGrpc.VolumeHomesImplBase {
+
+    @Override
+    public void setHome(SetHomeRequest request, StreamObserver<SetHomeResponse> observer) {
+      changes.add(request);
+      line.control.answer(observer, SetHomeResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void drainNodes(DrainNodesRequest request, StreamObserver<DrainNodesResponse> observer) {
+      Node.Builder node = line.control.nodes.getFirst().toBuilder();
+      node.getSpecBuilder().setAvailability(Availability.DRAIN);
+      line.control.nodes.set(0, node.build());
+      line.control.answer(observer, DrainNodesResponse.getDefaultInstance());
+    }
+  }
 
   @AfterEach
   void close() {
@@ -41,50 +89,24 @@ class StickySlotsTest {
     service.getSpecBuilder().getAnnotationsBuilder().setName("db").putLabels(Sticky.LABEL, label);
     service.getSpecBuilder().getReplicatedBuilder().setReplicas(1);
     line.control.services.add(service.build());
-    home("a");
-    task("a-id", "", TaskState.RUNNING, "");
+    state(LocalVolume.Use.IN_USE, "in use");
   }
 
-  private void home(String node) {
-    line.control.resources.clear();
-    line.control.resources.add(new SlotHome("db-id", 1, node + "-id", node).resource(Optional.empty()));
-  }
-
-  private void task(String node, String source, TaskState state, String error) {
-    Task.Builder task = Task.newBuilder().setId("task-id").setServiceId("db-id").setSlot(1).setNodeId(node)
-        .setCopyFromNodeId(source).setDesiredState(TaskState.RUNNING);
-    task.getStatusBuilder().setState(state).setErr(error).setMessage("preparing");
-    line.control.tasks.clear();
-    line.control.tasks.add(task.build());
-  }
-
-  /** Runs one step after each poll of the command. The first poll precedes the drain. */
-  private void afterPolls(Runnable... steps) {
-    Queue<Runnable> next = new ArrayDeque<>(List.of(steps));
-    line.control.onListNodes = () -> {
-      if (line.control.questions.reversed().stream().skip(1).limit(1).anyMatch(ListTasksRequest.class::isInstance)) {
-        Optional.ofNullable(next.poll()).ifPresent(Runnable::run);
-      }
-      if (!line.control.changes.isEmpty()) {
-        Node.Builder node = line.control.nodes.getFirst().toBuilder();
-        node.getSpecBuilder().setAvailability(Availability.DRAIN);
-        line.control.nodes.set(0, node.build());
-      }
-    };
+  private void state(LocalVolume.Use use, String text) {
+    home.setUse(use).setMoving(use == LocalVolume.Use.MOVING).setState(text);
   }
 
   @Test
   void slotIsGivenToTheMachineThatJoinedAgain() {
     swarm("true");
-    task("", "", TaskState.PENDING, WAITS);
+    state(LocalVolume.Use.WAITING, WAITS);
     Node.Builder old = line.control.nodes.removeFirst().toBuilder();
     line.control.nodes.add(old.clone().setId("again-id").build());
     old.getStatusBuilder().setState(NodeStatus.State.DOWN);
     line.control.nodes.add(old.build());
 
     assertThat(line.shows("service", "home", "-f", "db.1", "a")).isEqualTo("db.1 is now pinned to a\n");
-    assertThat(((UpdateResourceRequest) line.control.changes.getLast()).getAnnotations().getLabelsMap())
-        .containsEntry("node", "again-id").containsKey("forgotten-at");
+    assertThat(changes).containsExactly(SLOT.toBuilder().setNodeId("again-id").build());
   }
 
   @Test
@@ -94,17 +116,16 @@ class StickySlotsTest {
     assertThat(line.run("service", "forget", "-f", "db.1")).isNotZero();
     assertThat(line.err).contains("db.1 has a task on a");
 
-    task("", "", TaskState.PENDING, WAITS);
+    state(LocalVolume.Use.WAITING, WAITS);
     assertThat(line.shows("service", "status", "db")).contains(WAITS);
     assertThat(line.run("service", "forget", "db.1")).isNotZero();
     assertThat(line.err).contains("Its data stays on a. Continue?", "nothing was forgotten");
     assertThat(line.run("service", "forget", "-f", "db.2")).isNotZero();
     assertThat(line.run("service", "forget", "-f", "db")).isNotZero();
-    assertThat(line.control.changes).isEmpty();
+    assertThat(changes).isEmpty();
 
     assertThat(line.shows("service", "forget", "-f", "db.1")).isEqualTo("db.1 is forgotten; its data stays on a\n");
-    assertThat(((UpdateResourceRequest) line.control.changes.getLast()).getAnnotations().getLabelsMap())
-        .containsEntry("node", "");
+    assertThat(changes).containsExactly(SLOT);
   }
 
   @Test
@@ -116,20 +137,20 @@ class StickySlotsTest {
   @Test
   void drainFollowsMoves() {
     swarm("move");
-    afterPolls(() -> { }, () -> task("b-id", "a-id", TaskState.PREPARING, ""), () -> home("b"));
+    beforeLists.add(() -> state(LocalVolume.Use.MOVING, "moves to b: 3 MB"));
+    beforeLists.add(() -> home.setNodeId("b-id").setNodeName("b"));
+
     assertThat(line.shows("node", "drain", "a")).isEqualTo("""
-        db.1 is stopping so that its data can be moved
-        db.1 moves to b: preparing
-        db.1 has its data on b now
+        volume data of db.1 moves to b: 3 MB
+        volume data of db.1 is on b now
         """);
   }
 
   @Test
   void drainFailsWhenDataCannotMove() {
     swarm("move");
-    afterPolls(() -> task("", "", TaskState.PENDING, "no suitable node"));
+    state(LocalVolume.Use.WAITING, "the data needs another node");
     assertThat(line.run("node", "drain", "a")).isNotZero();
-    assertThat(line.out).isEqualTo("db.1 waits: no suitable node\n");
-    assertThat(line.err).contains("still has the data of db.1");
+    assertThat(line.err).contains("still has volume data of db.1 (the data needs another node)");
   }
 }

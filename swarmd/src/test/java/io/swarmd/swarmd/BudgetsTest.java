@@ -41,8 +41,8 @@ class BudgetsTest {
     assertWithin(Map.of(
         "Engine requests for a first deploy", 110,
         "Engine requests for an unchanged deploy", 2,
-        "classes of a manager", 21_500,
-        "classes of a worker", 13_000), SampleMachines.isolated(Daemon.java(DeployCosts.class, base.toString())));
+        "classes of a manager", 21_700,
+        "classes of a worker", 13_200), SampleMachines.isolated(Daemon.java(DeployCosts.class, base.toString())));
   }
 
   private void assertWithin(Map<String, Integer> budgets, List<String> command) throws IOException, InterruptedException {

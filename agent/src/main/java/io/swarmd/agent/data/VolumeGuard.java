@@ -7,6 +7,7 @@ import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.model.data.VolumeChecks;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.data.VolumeWriter;
 import io.swarmd.model.task.TaskStates;
 import java.io.IOException;
@@ -58,7 +59,8 @@ public final class VolumeGuard {
   public void beforeCreation(Task task) {
     for (VolumeClaim claim : task.getVolumeClaimsList()) {
       if (!claim.getNodeId().equals(task.getNodeId())) {
-        throw new IllegalStateException("the home of volume " + claim.getName() + " is now " + claim.getNodeName());
+        throw new IllegalStateException(
+            "the home of " + VolumeNames.describe(claim.getName()) + " is now " + claim.getNodeName());
       }
       try {
         require(claim);

@@ -24,6 +24,7 @@ import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.data.Home;
 import io.swarmd.model.data.PlacementGroup;
 import io.swarmd.model.data.Renames;
+import io.swarmd.model.data.Replica;
 import io.swarmd.model.data.VolumeWriter;
 import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.feature.InternalRecord;
@@ -122,7 +123,8 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
   public static final Index<Service> SERVICE_BY_VOLUME_PATTERN = new Index<>(Table.SERVICE, "volume pattern",
       s -> hasMounts(s.getSpec().getTask()) ? Renames.patterns(s.getSpec()) : List.of());
   public static final Index<Resource> HOME_BY_VOLUME_PATTERN = new Index<>(Table.RESOURCE, "volume pattern",
-      r -> Home.of(r).map(home -> Renames.patterns(home.name())).orElse(List.of()));
+      r -> Home.of(r).filter(home -> Replica.in(home.name()).isEmpty()).map(home -> Renames.patterns(home.name()))
+          .orElse(List.of()));
 
   public static final Index<Resource> HOME_BY_NODE = new Index<>(Table.RESOURCE, "home",
       r -> Home.of(r).map(home -> unlessEmpty(home.nodeId())).orElse(List.of()));

@@ -14,16 +14,14 @@ import io.swarmd.api.VolumeAssignment;
 import io.swarmd.api.VolumePublishStatus.State;
 import io.swarmd.api.v1.TaskLoss;
 import io.swarmd.dispatcher.secret.ProvidedSecrets;
-import io.swarmd.model.data.SlotVolumes;
-import io.swarmd.model.data.Sticky;
 import io.swarmd.model.image.ResolvedImages;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.task.DockerSocketMount;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.data.Homes;
 import io.swarmd.store.data.NewDirectories;
-import io.swarmd.store.data.PinnedVolume;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -60,7 +58,7 @@ final class AssignmentSet {
 
   /** Adds or updates a task; its dependencies are read from the view. */
   void put(Task stored, StoreView view) {
-    Task task = PinnedVolume.withClaims(Sticky.forNode(TaskStates.withLoss(stored, TaskLoss.NOT_LOST)), view);
+    Task task = Homes.withClaims(TaskStates.withLoss(stored, TaskLoss.NOT_LOST), view);
     if (!TaskContent.atLeast(task, TaskState.ASSIGNED)) {
       return;
     }
@@ -75,7 +73,8 @@ final class AssignmentSet {
       acquire(task.getId(), Dependency.of(task, provided), view);
     }
     if (changed) {
-      Task sent = ResolvedImages.forNodes(withManagerSocket(SlotVolumes.named(NewDirectories.createdBy(task, view)), view));
+      Task complete = Homes.withAnonymousVolumes(NewDirectories.createdBy(task, view), view);
+      Task sent = ResolvedImages.forNodes(withManagerSocket(complete, view));
       change(new Item(Task.class, task.getId()), AssignmentAction.UPDATE,
           Assignment.newBuilder().setTask(ClusterLogins.addTo(sent, view)).build());
     }

@@ -6,8 +6,8 @@ import io.swarmd.dispatcher.stream.Outlet;
 import io.swarmd.dispatcher.stream.Refusal;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
-import io.swarmd.model.data.SlotVolumes;
 import io.swarmd.store.StoreView;
+import io.swarmd.store.data.Homes;
 import java.util.Collection;
 import java.util.stream.Collectors;
 
@@ -27,13 +27,13 @@ public final class TaskListStream implements TaskStream {
 
   @Override
   public void open(Collection<Task> now, StoreView view) {
-    now.forEach(tasks::put);
+    now.forEach(task -> tasks.put(Homes.withAnonymousVolumes(task, view)));
     send();
   }
 
   @Override
   public void put(Task task, StoreView view) {
-    if (tasks.put(task)) {
+    if (tasks.put(Homes.withAnonymousVolumes(task, view))) {
       waiting++;
     }
   }
@@ -69,7 +69,7 @@ public final class TaskListStream implements TaskStream {
 
   private void send() {
     waiting = 0;
-    outlet.send(TasksMessage.newBuilder().addAllTasks(tasks.all().stream().map(SlotVolumes::named).toList()).build());
+    outlet.send(TasksMessage.newBuilder().addAllTasks(tasks.all()).build());
     pace.sent();
   }
 }

@@ -10,6 +10,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.data.Homes;
+import io.swarmd.store.data.SharedDatabases;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,7 +42,7 @@ public final class Orphaning implements WriteRule<Orphaning.Lost> {
 
   private static boolean isAwaited(Task task, StoreView view) {
     return view.get(Table.SERVICE, task.getServiceId())
-        .filter(service -> NodeLoss.of(service.getSpec().getAnnotations()) != NodeLoss.REPLACE).isPresent();
+        .filter(service -> SharedDatabases.policy(task, service, view) != NodeLoss.REPLACE).isPresent();
   }
 
   private static boolean isDown(StoreView view, String nodeId) {

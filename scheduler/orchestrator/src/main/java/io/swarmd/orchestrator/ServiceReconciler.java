@@ -30,6 +30,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.access.Teams;
+import io.swarmd.store.data.Homes;
 import io.swarmd.store.move.TaskMoves;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -149,8 +150,9 @@ final class ServiceReconciler {
   }
 
   private ReplicatedPlan plan(Service service, long replicas, Collection<Task> tasks, StoreView view) {
-    return Sticky.isOn(service.getSpec())
-        ? StickyPlan.of(replicas, tasks, slot -> slots.updatable(service, slot), StickyPlan.homes(service.getId(), view))
+    List<Long> withData = Homes.slotsWithData(service, view);
+    return Sticky.isOn(service.getSpec()) || !withData.isEmpty()
+        ? StickyPlan.of(replicas, tasks, slot -> slots.updatable(service, slot), withData)
         : ReplicatedPlan.of(replicas, tasks, slot -> slots.updatable(service, slot));
   }
 

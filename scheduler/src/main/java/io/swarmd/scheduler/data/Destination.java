@@ -18,43 +18,31 @@ import io.swarmd.store.Table;
 import java.util.List;
 import java.util.Optional;
 
-/** The node, if any, where a task that has a sticky slot or volumes with homes may be placed now. Pure, and looks up by key. */
+/** The node, if any, where a task with homes or a placement group may be placed now. Pure, and looks up by key. */
 public sealed interface Destination {
 
   /** The node whose changes may change this; empty if there is none. */
-  String nodeId();
-
-  /**
-   * The data that a task copies before it starts.
-   *
-   * @param mounts as in {@code Task.copy_mounts}
-   */
-  record Copy(String sourceId, List<Integer> mounts) {}
-
-  /** The data to copy; empty if it is already at the destination. */
-  default Optional<Copy> copy() {
-    return Optional.empty();
+  default String nodeId() {
+    return "";
   }
 
   /** Any node, as the task has no data yet. */
-  record Anywhere() implements Destination {
-    @Override
-    public String nodeId() {
-      return "";
-    }
-  }
+  record Anywhere() implements Destination {}
+
+  /** No node until the leader has searched for its data. */
+  record Unknown() implements Destination {}
 
   /**
-   * The node that has or will receive the data, if the task fits there.
+   * The node that has the data, if the task fits there.
    *
    * @param reason reason shown in the task's error, after "which"
    */
-  record At(String nodeId, String reason, Optional<Copy> copy) implements Destination {
+  record At(String nodeId, String reason) implements Destination {
 
     /** The task's error; empty if it fits. */
     public Optional<TaskReason> rejectionReason(Task task, Host host, Volumes volumes, Optional<Team> team) {
       // Its own node need not be able to copy.
-      Filters filters = Filters.of((copy.isPresent() ? Sticky.MOVE : Sticky.STAY).in(task), volumes, team);
+      Filters filters = Filters.of(Sticky.STAY.in(task), volumes, team);
       int failed = filters.firstFailed(host);
       if (failed < 0) {
         return Optional.empty();
@@ -73,23 +61,10 @@ public sealed interface Destination {
     }
   }
 
-  /** Any node except the drained one that has the data. */
-  record Away(Copy from) implements Destination {
-    @Override
-    public String nodeId() {
-      return from.sourceId();
-    }
-
-    @Override
-    public Optional<Copy> copy() {
-      return Optional.of(from);
-    }
-  }
-
-  /** No node: the one with the data is unavailable, or a backup needs the data unchanged. */
+  /** No node: the one with the data is unavailable, a user has to choose it, or a backup needs the data unchanged. */
   record Absent(String nodeId, TaskReason error) implements Destination {}
 
-  /** No node until another task with the same data has stopped on this node, or has copied the data there. */
+  /** No node until another task with the same data has stopped on this node. */
   record Occupied(String nodeId, String taskId) implements Destination {}
 
   static Sticky mode(Task task, StoreView view) {
@@ -97,8 +72,8 @@ public sealed interface Destination {
   }
 
   /** @param task one without a node */
-  static Destination of(Task task, Sticky mode, StoreView view) {
-    return new TaskData(task, mode, view).destination();
+  static Destination of(Task task, StoreView view) {
+    return new TaskData(task, view).destination();
   }
 
   /** The node name comes early, as the docker CLI shows only 30 characters. */

@@ -7,7 +7,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.v1.Team;
 import io.swarmd.model.data.Home;
 import io.swarmd.model.data.PlacementGroup;
-import io.swarmd.model.data.SlotHome;
+import io.swarmd.model.data.Replica;
 import io.swarmd.model.data.Sticky;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.reason.TaskReason;
@@ -22,6 +22,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.data.GroupNodes;
 import io.swarmd.store.data.Homes;
+import io.swarmd.store.data.MissingHome;
 import io.swarmd.store.ordered.Multimaps;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,7 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The tasks that wait for a node and have a sticky slot or a placement group, or mount something that may have a home. Each is
+ * The tasks that wait for a node and have a placement group, or data that may have a home. Each is
  * decided when it is added, and again when its slot, its group, a home or a node that it depends on has changed.
  */
 public final class PinnedTasks {
@@ -41,21 +42,15 @@ public final class PinnedTasks {
   /** A task with its service's current sticky mode and its destination. */
   public record Decided(Task task, Sticky mode, Destination destination) {
 
-    /** The task as it is assigned. */
-    public Task placed(Task assigned) {
-      return destination.copy().map(copy ->
-          assigned.toBuilder().setCopyFromNodeId(copy.sourceId()).addAllCopyMounts(copy.mounts()).build()).orElse(assigned);
-    }
-
     /** Extends the assignment unit to require that nothing has changed meanwhile, and to store the homes. */
     public Unit guard(Unit placement, Node chosen, StoreView view) {
       List<Home> volumes = Homes.of(task, view);
       List<Unit.Write> writes = new ArrayList<>();
       writes.add(new Unit.Require("task " + task.getId() + " has its data where it had, and no other task is in its way",
           head -> Destination.mode(task, head) == mode && Homes.of(task, head).equals(volumes)
-              && Destination.of(task, mode, head).equals(destination)));
+              && Destination.of(task, head).equals(destination)));
       writes.addAll(placement.writes());
-      writes.addAll(new TaskData(task, mode, view).homeWrites(destination, chosen));
+      writes.addAll(new TaskData(task, view).homeWrites(chosen));
       return new Unit(placement.key(), writes);
     }
   }
@@ -113,7 +108,10 @@ public final class PinnedTasks {
           Homes.mountedBy(task).forEach(name -> touch(Home.id(name)));
         }
       }
-      case Resource resource -> touch(resource.getId());
+      case Resource resource -> {
+        touch(resource.getId());
+        Home.of(resource).flatMap(home -> Replica.in(home.name())).ifPresent(replica -> touch(replica.toString()));
+      }
       case Node node -> {
         touch(node.getId());
         touch(NodeName.of(node));
@@ -148,7 +146,8 @@ public final class PinnedTasks {
 
   /** Adds the task if it may have data on a node, and returns whether it did. A volume may get its home while the task waits. */
   public boolean add(Task task, StoreView view) {
-    boolean isFree = Homes.mountedBy(task).isEmpty() && PlacementGroup.key(task).isEmpty();
+    boolean isFree = Homes.namesOf(task, view).isEmpty() && PlacementGroup.key(task).isEmpty()
+        && MissingHome.lastWithAnonymousVolumes(task, view).isEmpty();
     if (!modes.containsKey(task.getServiceId()) && (isFree || view.get(Table.SERVICE, task.getServiceId()).isEmpty())) {
       return false;
     }
@@ -166,7 +165,7 @@ public final class PinnedTasks {
       return Optional.of(Sticky.OFF.in(task));
     }
     boolean wasSticky = Sticky.of(task.getServiceAnnotations()) != Sticky.OFF
-        || view.get(Table.RESOURCE, slotOf(task)).isPresent() || !Homes.of(task, view).isEmpty();
+        || !Homes.of(task, view).isEmpty();
     return wasSticky || PlacementGroup.key(task).isPresent() ? Optional.empty() : Optional.of(task);
   }
 
@@ -196,12 +195,13 @@ public final class PinnedTasks {
     for (String taskId : changed) {
       Task task = tasks.get(taskId);
       Sticky mode = modes.getOrDefault(task.getServiceId(), Sticky.OFF);
-      TaskData data = new TaskData(task, mode, view);
+      TaskData data = new TaskData(task, view);
       Decided decision = new Decided(mode.in(task), mode, data.destination());
       forgetDecision(taskId);
       decided.put(taskId, decision);
       Set<String> keys = data.dependencies();
-      keys.addAll(List.of(task.getServiceId(), decision.destination().nodeId()));
+      keys.addAll(List.of(task.getServiceId(), decision.destination().nodeId(), slotOf(task),
+          Replica.of(task).wholeService().toString()));
       PlacementGroup.key(task).ifPresent(group -> keys.addAll(List.of(group, ANY_GROUP)));
       UnpinnedData.of(task, view).ifPresent(unpinned -> keys.add(unpinned.writer().getNodeId()));
       keys.remove("");
@@ -218,10 +218,9 @@ public final class PinnedTasks {
     return switch (decision.destination()) {
       case Destination.Anywhere _ -> nodeForGroup(decision.task(), team, view).<Next>map(Next.On::new)
           .or(() -> withUnpinnedData(decision.task(), team, view)).orElseGet(Next.AnyNode::new);
-      case Destination.Away _ -> new Next.AnyNode();
       case Destination.Absent absent -> new Next.Wait(Optional.of(absent.error()));
       // Every update passes through this, and clients would show an error as a failure.
-      case Destination.Occupied _ -> new Next.Wait(Optional.of(TaskReason.NONE));
+      case Destination.Occupied _, Destination.Unknown _ -> new Next.Wait(Optional.of(TaskReason.NONE));
       case Destination.At home -> hosts.find(home.nodeId()).filter(Host::present).map(host -> {
         Optional<TaskReason> error = home.rejectionReason(decision.task(), host, volumes, team);
         return error.isEmpty() ? new Next.On(host) : new Next.Wait(error);
@@ -250,6 +249,6 @@ public final class PinnedTasks {
   }
 
   private static String slotOf(Task task) {
-    return SlotHome.id(task.getServiceId(), task.getSlot());
+    return Replica.of(task).toString();
   }
 }

@@ -8,6 +8,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.Evacuation;
 import io.swarmd.api.v1.Evacuation.Cause;
 import io.swarmd.model.constraint.ServiceConstraints;
+import io.swarmd.model.data.AnonymousVolume;
 import io.swarmd.model.data.PlacementGroup;
 import io.swarmd.model.data.Sticky;
 import io.swarmd.model.data.VolumeNames;
@@ -27,22 +28,19 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.data.Homes;
+import io.swarmd.store.data.MissingHome;
 import io.swarmd.store.rules.TaskVerdict;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
- * Keeps a single replica with data that has no home, as long as its node can run it
- * (docs/reference/orchestration/data-safety.md). Unlike a home, this never prevents a failover. Pure, and looks up by key.
+ * Keeps a task with files that have no home, such as those in an anonymous volume, as long as its node can run it
+ * (docs/reference/orchestration/homes.md). Unlike a home, this never prevents a failover. Pure, and looks up by key.
  *
- * @param writer the task that last had the data
+ * @param writer the task that last had the files
  */
 record UnpinnedData(Task writer) {
-
-  /** An Engine reports these if the program did not start, which may be the node's fault. */
-  private static final Set<Integer> NOT_STARTED = Set.of(-1, 0, 125, 126, 127, 128);
 
   static Optional<UnpinnedData> of(Task task, StoreView view) {
     Optional<ServiceSpec> service = view.get(Table.SERVICE, task.getServiceId()).map(Service::getSpec)
@@ -57,16 +55,13 @@ record UnpinnedData(Task writer) {
         .filter(other -> !other.getNodeId().isEmpty())
         .max(Comparator.comparing((Task other) -> TaskVerdict.asReported(other).runs()).thenComparing(TaskTime.FIRST_MADE_FIRST))
         .filter(last -> last.getStatus().getNodeWasAway() || (hasRun(last) && !Sticky.hasSeveralSlots(service.get())))
-        .filter(last -> VolumeWriter.of(last).stream().anyMatch(old -> data.stream().anyMatch(old::sharesFilesWith)))
+        .filter(last -> !AnonymousVolume.of(last).isEmpty()
+            || VolumeWriter.of(last).stream().anyMatch(old -> data.stream().anyMatch(old::sharesFilesWith)))
         .map(UnpinnedData::new);
   }
 
   private static boolean hasRun(Task task) {
-    return switch (task.getStatus().getState()) {
-      case RUNNING, COMPLETE, SHUTDOWN -> true;
-      case FAILED -> !NOT_STARTED.contains(task.getStatus().getContainer().getExitCode());
-      default -> false;
-    };
+    return TaskStates.observed(task) >= TaskState.RUNNING_VALUE && MissingHome.mayHaveRun(task);
   }
 
   /** Empty if the task has to start elsewhere. */

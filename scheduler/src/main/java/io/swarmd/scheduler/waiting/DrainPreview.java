@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeSpec.Availability;
 import io.swarmd.api.NodeStatus;
+import io.swarmd.api.Resource;
 import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
@@ -11,11 +12,11 @@ import io.swarmd.api.Volume;
 import io.swarmd.api.v1.MovedTask;
 import io.swarmd.api.v1.PreviewDrainResponse;
 import io.swarmd.api.v1.WaitingTask;
+import io.swarmd.model.data.Sticky;
 import io.swarmd.model.loss.AtMostOne;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.route.RouteProxy;
-import io.swarmd.model.service.NodeLoss;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.scheduler.Scheduler;
@@ -23,7 +24,10 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.data.HomeChoice;
+import io.swarmd.store.data.LinkedHomes;
 import io.swarmd.store.data.MountedVolumes;
+import io.swarmd.store.data.SharedDatabases;
 import io.swarmd.store.route.LastProxy;
 import io.swarmd.store.state.StoreState;
 import java.time.Instant;
@@ -66,7 +70,8 @@ public final class DrainPreview {
       }
     }
     if (!replaced.isEmpty()) {
-      Stream<Message> afterDrain = Stream.concat(Stream.of(drained(node.get())), detached(node.get(), view));
+      Stream<Message> afterDrain =
+          Stream.of(Stream.of(drained(node.get())), detached(node.get(), view), moved(node.get(), view)).flatMap(some -> some);
       decide(with(view, Stream.concat(afterDrain, replaced.values().stream())), replaced.values(), preview);
     }
     return preview.build();
@@ -89,7 +94,7 @@ public final class DrainPreview {
   }
 
   private static boolean waitsForLostNode(Task task, Node node, StoreView view) {
-    return switch (NodeLoss.of(view.get(Table.SERVICE, task.getServiceId()).orElseThrow().getSpec().getAnnotations())) {
+    return switch (SharedDatabases.policy(task, view.get(Table.SERVICE, task.getServiceId()).orElseThrow(), view)) {
       case REPLACE -> false;
       case WAIT -> true;
       case AT_MOST_ONE -> !AtMostOne.isStoppedBy(node, task);
@@ -133,8 +138,7 @@ public final class DrainPreview {
 
   /** The task that will replace this one: with the same networks and ports, and without a node. */
   private static Task waiting(Task task) {
-    Task.Builder waiting = task.toBuilder().clearNodeId().clearCopyFromNodeId().clearCopyMounts()
-        .clearAssignedGenericResources().clearVolumes();
+    Task.Builder waiting = task.toBuilder().clearNodeId().clearAssignedGenericResources().clearVolumes();
     waiting.getStatusBuilder().setState(TaskState.PENDING).clearErr();
     return waiting.build();
   }
@@ -144,6 +148,14 @@ public final class DrainPreview {
     return view.all(Table.VOLUME).stream().filter(_ -> !NodeFitness.down(node)).map(volume -> volume.toBuilder()
         .clearPublishStatus().addAllPublishStatus(
             volume.getPublishStatusList().stream().filter(status -> !status.getNodeId().equals(node.getId())).toList()).build());
+  }
+
+  /** The homes that the leader would move without a request. */
+  private static Stream<Resource> moved(Node node, StoreView view) {
+    HomeChoice choice = new HomeChoice(view);
+    return LinkedHomes.on(node.getId(), view).stream().filter(linked -> linked.moveByThemselves() && Sticky.copies(node))
+        .flatMap(linked -> linked.ownTarget(choice).stream().flatMap(target -> linked.homes().stream()
+            .map(home -> home.movedTo(target).resource(view.get(Table.RESOURCE, home.id())))));
   }
 
   private static Node drained(Node node) {

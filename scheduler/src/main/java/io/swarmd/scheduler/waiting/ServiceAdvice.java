@@ -12,15 +12,11 @@ import io.swarmd.api.PortConfig.PublishMode;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
-import io.swarmd.api.TaskSpec;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.WaitingReason;
 import io.swarmd.model.constraint.Constraint;
 import io.swarmd.model.constraint.KnownKeys;
-import io.swarmd.model.data.SlotVolumes;
-import io.swarmd.model.data.Sticky;
 import io.swarmd.model.data.VolumeNames;
-import io.swarmd.model.engine.EngineNeed;
 import io.swarmd.model.network.HostNetwork;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.node.NetworkCarrier;
@@ -34,7 +30,6 @@ import io.swarmd.model.schedule.ExecJob;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.schedule.ThirdPartyProgram;
 import io.swarmd.model.service.ServiceOption;
-import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.volume.RequestedVolume;
 import io.swarmd.model.volume.VolumeSource;
 import io.swarmd.scheduler.Standing;
@@ -45,7 +40,6 @@ import io.swarmd.scheduler.host.Host;
 import io.swarmd.scheduler.host.Hosts;
 import io.swarmd.scheduler.volume.Volumes;
 import io.swarmd.scheduler.waiting.WaitingReasons.Rejections;
-import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
@@ -73,27 +67,8 @@ final class ServiceAdvice {
     return Stream.of(TeamAdvice.of(service, view).stream(), onExecJobs(service, view), onScaling(service, view),
         onSchedule(service, view), onVolumes(service, view), onNodes(service, view).stream(),
         onNetworks(service, view).stream(), KnownKeys.spreadWarnings(service.getSpec().getTask().getPlacement()).stream(),
-        RolloutText.advice(service).stream(), onStickyData(service, view))
+        RolloutText.advice(service).stream())
         .flatMap(texts -> texts).toList();
-  }
-
-  /** Names data that a sticky slot would not keep, although its user expects that. */
-  static Stream<String> onStickyData(Service service, StoreView view) {
-    TaskSpec spec = service.getSpec().getTask();
-    if (!Sticky.isOn(service.getSpec()) || EngineNeed.of(spec).isEmpty()) {
-      return Stream.empty();
-    }
-    if (spec.getContainer().getMountsList().stream().allMatch(mount -> mount.getType() == Mount.Type.TMPFS)) {
-      return Stream.of(
-          "mount a volume at the data path: volumes declared only by the image are recreated for every task, even in a sticky "
-              + "slot");
-    }
-    return view.find(Index.TASK_BY_SERVICE, service.getId()).stream()
-        .filter(task -> TaskStates.wanted(task) && Sticky.of(task.getServiceAnnotations()) == Sticky.OFF)
-        .flatMap(task -> task.getSpec().getContainer().getMountsList().stream()).filter(SlotVolumes::isAnonymous)
-        .map(Mount::getTarget).distinct().sorted().map(target -> "save the data at " + target
-            + ": tasks created before the label " + Sticky.LABEL
-            + " was set have an anonymous volume there, which new tasks do not inherit");
   }
 
   static Stream<String> onSchedule(Service service, StoreView view) {
@@ -196,12 +171,6 @@ final class ServiceAdvice {
   private static Optional<String> ofDirectories(ServiceSpec spec, Task task, List<Node> nodes, StoreView view) {
     if (nodes.size() < 2 || !Homes.of(task.toBuilder().setSlot(1).build(), view).isEmpty()) {
       return Optional.empty();
-    }
-    Optional<Mount> data = task.getSpec().getContainer().getMountsList().stream()
-        .filter(mount -> mount.getType() == Mount.Type.BIND && VolumeNames.holdsData(mount, spec)).findFirst();
-    if (data.isPresent() && !Sticky.isOn(spec) && !Sticky.hasSeveralSlots(spec)) {
-      return Optional.of("choose a node for the data in " + data.get().getSource() + " (--constraint node.hostname==NAME): "
-          + "a task on another node starts without it. If all nodes share it, set the label " + VolumeNames.UNPINNED + "=true");
     }
     Predicate<Mount> isMade = mount -> STANDARD_DIRECTORIES.stream()
         .noneMatch(directory -> mount.getSource().equals("/") || (mount.getSource() + "/").startsWith(directory + "/"));

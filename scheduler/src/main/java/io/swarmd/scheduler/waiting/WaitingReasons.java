@@ -8,8 +8,8 @@ import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.WaitingReason;
 import io.swarmd.api.v1.WaitingTask;
 import io.swarmd.model.access.QuotaUse;
+import io.swarmd.model.data.Home;
 import io.swarmd.model.data.PlacementGroup;
-import io.swarmd.model.data.Sticky;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
@@ -28,6 +28,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
 import io.swarmd.store.data.Homes;
+import io.swarmd.store.data.MissingHome;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -80,36 +81,29 @@ final class WaitingReasons {
         .setText("its networks and ports are not allocated yet" + (error.isEmpty() ? "" : ": " + error)).build();
   }
 
-  /** Empty for tasks that have no sticky slot, volume with a home or placement group. */
+  /** Empty for tasks that have neither data nor a placement group. */
   private Optional<WaitingTask> withData(Task task) {
-    Sticky mode = Destination.mode(task, view);
-    boolean hasVolumes = !Homes.of(task, view).isEmpty();
-    if (mode == Sticky.OFF && ((!hasVolumes && PlacementGroup.key(task).isEmpty()) || !task.getNodeId().isEmpty())) {
+    List<Home> homes = Homes.of(task, view);
+    if (!task.getNodeId().isEmpty()
+        || (homes.isEmpty() && PlacementGroup.key(task).isEmpty() && MissingHome.of(task, view).isEmpty())) {
       return Optional.empty();
     }
-    return Optional.of(switch (Destination.of(task, mode, view)) {
-      case Destination.Anywhere anywhere -> unplaced(mode.in(task));
-      case Destination.Away away -> unplaced(mode.in(task));
-      case Destination.Absent absent -> withoutItsNode(absent.error().text(), hasVolumes, mode);
+    return Optional.of(switch (Destination.of(task, view)) {
+      case Destination.Anywhere _ -> unplaced(Destination.mode(task, view).in(task));
+      case Destination.Unknown _ -> WaitingTask.newBuilder().setText("waits while the nodes are searched for its data").build();
+      case Destination.Absent absent -> withoutItsNode(absent.error().text(), homes);
       case Destination.At home -> home.rejectionReason(task, hosts().find(home.nodeId()).orElseThrow(), volumes(),
-          Teams.of(task, view)).map(error -> withoutItsNode(error.text(), hasVolumes, mode)).orElseGet(() -> withNode(task));
-      case Destination.Occupied old -> blockedBy(old);
+          Teams.of(task, view)).map(error -> withoutItsNode(error.text(), homes)).orElseGet(() -> withNode(task));
+      case Destination.Occupied old -> WaitingTask.newBuilder().setText("waits for task " + old.taskId() + " to stop on "
+          + NodeName.of(view.get(Table.NODE, old.nodeId()), old.nodeId()) + ", as both would write the same data").build();
     });
   }
 
-  private WaitingTask blockedBy(Destination.Occupied old) {
-    String node = NodeName.of(view.get(Table.NODE, old.nodeId()), old.nodeId());
-    boolean copies = view.get(Table.TASK, old.taskId())
-        .filter(other -> TaskStates.wanted(other) && !other.getCopyFromNodeId().isEmpty()).isPresent();
-    return WaitingTask.newBuilder().setText("waits for task " + old.taskId()
-        + (copies ? " to copy its volumes to " + node : " to stop on " + node + ", as both would write the same data")).build();
-  }
-
-  private static WaitingTask withoutItsNode(String error, boolean hasVolumes, Sticky mode) {
-    if (!hasVolumes && mode == Sticky.OFF) {
+  private static WaitingTask withoutItsNode(String error, List<Home> homes) {
+    if (homes.isEmpty()) {
       return WaitingTask.newBuilder().setText(error).build();
     }
-    return WaitingTask.newBuilder().setText(error).setHint(hasVolumes
+    return WaitingTask.newBuilder().setText(error).setHint(homes.getFirst().hasFiles()
         ? "swarmctl volume ls shows which nodes have the volume; volume home chooses one, and volume forget lets it start empty"
         : "swarmctl service forget starts a slot on another node, without its data; service home chooses the node").build();
   }

@@ -6,7 +6,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
-import io.swarmd.model.data.SlotHome;
+import io.swarmd.model.data.Home;
 import io.swarmd.model.data.Sticky;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.reason.TaskReason;
@@ -27,12 +27,15 @@ class PinnedTasksTest {
     old.getStatusBuilder().setState(NodeStatus.State.DOWN);
     Task.Builder task = Task.newBuilder().setId("t").setServiceId("db-id").setSlot(1);
     task.getServiceAnnotationsBuilder().setName("db");
-    StoreState state = StoreState.of(old.build(), SlotHome.EXTENSION,
-        SlotHome.on(old.build(), "db-id", 1).resource(Optional.empty()));
+    Service.Builder db = Service.newBuilder().setId("db-id");
+    db.getSpecBuilder().getReplicatedBuilder().setReplicas(1);
+    db.getSpecBuilder().getAnnotationsBuilder().setName("db").putLabels(Sticky.LABEL, "true");
+    StoreState state = StoreState.of(old.build(), db.build(), Home.EXTENSION,
+        Home.undecided("db.1@").on(old.build()).resource(Optional.empty()));
     String waits = "waits for w1, which has its data: it is down";
 
-    assertThat(Destination.of(task.build(), Sticky.STAY, state)).isEqualTo(absent(waits));
-    assertThat(Destination.of(task.build(), Sticky.STAY, state.with(again))).isEqualTo(absent(
+    assertThat(Destination.of(task.build(), state)).isEqualTo(absent(waits));
+    assertThat(Destination.of(task.build(), state.with(again))).isEqualTo(absent(
         waits + "; another node has that name now: if it has the data, run \"swarmctl service home db.1 w1\""));
   }
 
@@ -45,8 +48,6 @@ class PinnedTasksTest {
   @Test
   void afterTheRemovalOfTheServiceNoSecondWriterStarts() {
     assertThat(PinnedTasks.asOrdinary(Sticky.STAY.in(PLAIN), StoreState.EMPTY)).isEmpty();
-    assertThat(PinnedTasks.asOrdinary(PLAIN, StoreState.of(SlotHome.EXTENSION,
-        new SlotHome("db", 1, "n1", "n1").resource(Optional.empty())))).as("a task from before the label").isEmpty();
     assertThat(PinnedTasks.asOrdinary(PLAIN, StoreState.EMPTY)).contains(PLAIN);
   }
 

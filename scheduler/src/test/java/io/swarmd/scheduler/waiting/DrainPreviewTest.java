@@ -12,7 +12,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.MovedTask;
 import io.swarmd.api.v1.PreviewDrainResponse;
 import io.swarmd.api.v1.WaitingTask;
-import io.swarmd.model.data.SlotHome;
+import io.swarmd.model.data.Home;
 import io.swarmd.store.state.StoreState;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,10 +95,10 @@ class DrainPreviewTest {
         service.getSpecBuilder().getReplicatedBuilder().setReplicas(1);
         service.getSpecBuilder().getAnnotationsBuilder().setName(label).putLabels("swarmd.sticky", label);
       });
-      runs("task-" + label, label, "w1", 1, task -> task.setSlot(1));
-      objects.add(new SlotHome(label, 1, "w1", "w1").resource(Optional.empty()));
+      runs("task-" + label, label, "w1", 1, task -> task.setSlot(1).getServiceAnnotationsBuilder().setName(label));
+      objects.add(Home.undecided(label + ".1@").on("w1", "w1").resource(Optional.empty()));
     }
-    objects.add(SlotHome.EXTENSION);
+    objects.add(Home.EXTENSION);
 
     PreviewDrainResponse preview = preview("w1");
 

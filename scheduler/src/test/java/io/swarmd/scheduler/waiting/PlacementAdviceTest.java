@@ -8,9 +8,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.NodeStatus.State;
 import io.swarmd.api.Service;
-import io.swarmd.api.Task;
 import io.swarmd.api.TaskSpec;
-import io.swarmd.api.TaskState;
 import io.swarmd.api.Volume;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.resource.GenericResources;
@@ -78,24 +76,6 @@ class PlacementAdviceTest {
         .startsWith("remove the swarm-cronjob container on m1");
     assertThat(ServiceAdvice.onScaling(job.build(), StoreState.of(node.build()))).singleElement().asString()
         .startsWith("remove the docker-swarm-autoscaler container on m1");
-  }
-
-  @Test
-  void dataThatAStickySlotWouldNotKeepIsNamed() {
-    Service.Builder db = Service.newBuilder().setId("db");
-    db.getSpecBuilder().getReplicatedBuilder().setReplicas(1);
-    db.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage("postgres");
-    assertThat(ServiceAdvice.onStickyData(db.build(), StoreState.of())).isEmpty();
-    db.getSpecBuilder().getAnnotationsBuilder().putLabels("swarmd.sticky", "move");
-    assertThat(ServiceAdvice.onStickyData(db.build(), StoreState.of())).singleElement().asString().startsWith("mount a volume");
-
-    db.getSpecBuilder().getTaskBuilder().getContainerBuilder().addMountsBuilder().setType(Mount.Type.VOLUME).setTarget("/data");
-    Task earlier = Task.newBuilder().setId("t").setServiceId("db").setSpec(db.getSpec().getTask())
-        .setDesiredState(TaskState.RUNNING).build();
-    assertThat(ServiceAdvice.onStickyData(db.build(), StoreState.of(earlier))).singleElement().asString()
-        .startsWith("save the data at /data");
-    Task later = earlier.toBuilder().setServiceAnnotations(db.getSpec().getAnnotations()).build();
-    assertThat(ServiceAdvice.onStickyData(db.build(), StoreState.of(later))).isEmpty();
   }
 
   @Test
@@ -176,7 +156,7 @@ class PlacementAdviceTest {
     assertThat(advice("nginx", task -> bind(task, "/srv/data"))).isEmpty();
     node("w2", "docker", State.READY);
     assertThat(advice("nginx", task -> bind(task, "/srv/data")).orElseThrow())
-        .startsWith("choose a node for the data in /srv/data ");
+        .startsWith("have /srv/data on all 2 nodes ");
     assertThat(advice("nginx", task -> task.getContainerBuilder().addMountsBuilder().setSource("/srv/data").setReadonly(true))
         .orElseThrow()).startsWith("have /srv/data on all 2 nodes that may run this, or choose one ");
     assertThat(advice("nginx", task -> bind(task, "/var/run/docker.sock"))).as("is on every machine").isEmpty();

@@ -39,6 +39,7 @@ public final class DrainedVolumes {
   private final Invocation in;
   private final Node node;
   private final MoveHomesRequest.Builder request;
+  private final List<String> alwaysMoved = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
   /** Data that cannot be copied, and the volumes that their services mount too. */
@@ -69,6 +70,7 @@ public final class DrainedVolumes {
     }
     warnings.addAll(plan.getWarningsList());
     notes.addAll(plan.getNotesList());
+    alwaysMoved.addAll(plan.getAlwaysMovedList());
     Map<String, String> needed = new TreeMap<>(plan.getToMoveMap());
     if (!needed.isEmpty()) {
       request.setTargetNodeId(in.given(TO.name()) ? HomeCommands.node(in, in.text(TO.name())).getId() : "");
@@ -97,6 +99,7 @@ public final class DrainedVolumes {
     staying.forEach(what -> in.out().println(VisibleText.message(what + " stays on " + NodeName.of(node))));
     lastPrinted.keySet().retainAll(targets.keySet());
     List.copyOf(lastPrinted.keySet()).forEach(volume -> report(volume, "goes to " + targets.get(volume)));
+    alwaysMoved.forEach(volume -> lastPrinted.put(volume, ""));
   }
 
   /** Returns when the volumes have moved, and fails if some cannot. */
@@ -137,7 +140,7 @@ public final class DrainedVolumes {
   }
 
   /** Fails if the node was activated or paused while a command waits for its data to move. */
-  public static void requireDrained(Invocation in, String nodeId) {
+  private static void requireDrained(Invocation in, String nodeId) {
     GetNodeRequest request = GetNodeRequest.newBuilder().setNodeId(nodeId).build();
     if (!NodeFitness.drained(Retry.call(in, () -> in.control().getNode(request)).getNode())) {
       throw new CommandException("the node is no longer drained");

@@ -20,7 +20,6 @@ import io.swarmd.swarmctl.command.InterruptNotice;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.SwarmdCall;
 import io.swarmd.swarmctl.command.UsageException;
-import io.swarmd.swarmctl.data.DrainedSlots;
 import io.swarmd.swarmctl.data.DrainedVolumes;
 import io.swarmd.swarmctl.lookup.Objects;
 import java.util.ArrayList;
@@ -31,6 +30,7 @@ import java.util.Optional;
 /** {@code swarmctl node drain}. It asks and waits only on a terminal or with a flag, as scripts expect neither. */
 final class NodeDrain {
 
+  private static final Flag DETACH = Flag.toggle("--detach", "-d", "do not wait until tasks and data have moved");
   private static final Flag WAIT =
       Flag.toggle("--wait", "show the plan, and wait until the tasks have moved (default on a terminal)");
   private static final Flag YES = Flag.toggle("--yes", "-y", "do not ask on a terminal, even if services will be down");
@@ -39,7 +39,6 @@ final class NodeDrain {
   private final Invocation in;
   private final boolean isInteractive;
   private final List<DrainedVolumes> volumes = new ArrayList<>();
-  private final List<Runnable> slots = new ArrayList<>();
   private final List<Node> drained = new ArrayList<>();
 
   private NodeDrain(Invocation in) {
@@ -49,13 +48,13 @@ final class NodeDrain {
 
   static Command command() {
     return Command.of("drain", "Drain nodes", "<node ID>...", ArgumentRule.some("missing node ID"),
-        List.of(DrainedVolumes.MOVE, DrainedVolumes.TO, DrainedSlots.DETACH, WAIT, TIMEOUT, YES), in -> new NodeDrain(in).run());
+        List.of(DrainedVolumes.MOVE, DrainedVolumes.TO, DETACH, WAIT, TIMEOUT, YES), in -> new NodeDrain(in).run());
   }
 
   private void run() {
-    boolean detaches = in.on(DrainedSlots.DETACH.name());
+    boolean detaches = in.on(DETACH.name());
     if (detaches && in.on(WAIT.name())) {
-      throw new UsageException(WAIT.name() + " and " + DrainedSlots.DETACH.name() + " exclude each other");
+      throw new UsageException(WAIT.name() + " and " + DETACH.name() + " exclude each other");
     }
     if (in.given(TIMEOUT.name()) && !Evacuations.isValidTimeout(in.span(TIMEOUT.name()))) {
       throw new UsageException(TIMEOUT.name() + " must be between 0 and 24h");
@@ -70,7 +69,6 @@ final class NodeDrain {
     if (!detaches) {
       volumes.forEach(DrainedVolumes::follow);
     }
-    slots.forEach(Runnable::run);
     if (hasProgress && !detaches && (isInteractive || in.on(WAIT.name()))) {
       try (InterruptNotice _ = new InterruptNotice(in, "The drain continues. 'swarmctl node activate' cancels it.")) {
         drained.forEach(this::await);
@@ -87,12 +85,10 @@ final class NodeDrain {
       throw new UsageException("Node " + typed + " was already drained");
     }
     DrainedVolumes own = DrainedVolumes.check(in, node);
-    Runnable sticky = DrainedSlots.of(in, node.getId());
     if (!NodeFitness.drained(node)) {
       own.omit(review(node));
     }
     volumes.add(own);
-    slots.add(sticky);
     drained.add(node);
   }
 

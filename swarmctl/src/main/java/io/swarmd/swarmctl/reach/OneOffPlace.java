@@ -1,7 +1,6 @@
 package io.swarmd.swarmctl.reach;
 
 import io.swarmd.api.GetVolumeRequest;
-import io.swarmd.api.ListResourcesRequest;
 import io.swarmd.api.Mount;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
@@ -9,8 +8,8 @@ import io.swarmd.api.Task;
 import io.swarmd.api.VolumeAttachment;
 import io.swarmd.api.v1.ListLocalVolumesRequest;
 import io.swarmd.api.v1.LocalVolume;
-import io.swarmd.model.data.SlotHome;
-import io.swarmd.model.data.Sticky;
+import io.swarmd.model.data.AnonymousVolume;
+import io.swarmd.model.data.Replica;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.schedule.Schedule;
@@ -57,7 +56,7 @@ record OneOffPlace(Invocation in, Service service, String place) {
       throw new CommandException(wrong.getMessage());
     }
     job.getTaskBuilder().getContainerBuilder().getMountsBuilderList().forEach(mount -> chooseOfGroup(mount, last));
-    (named.isEmpty() ? node(job.build(), used, last) : Optional.of(named))
+    (named.isEmpty() ? ownHomes(job, used).or(() -> node(job.build(), last)) : Optional.of(named))
         .ifPresent(node -> job.getTaskBuilder().getPlacementBuilder().addConstraints("node.id==" + node));
     return job;
   }
@@ -88,7 +87,24 @@ record OneOffPlace(Invocation in, Service service, String place) {
     }
   }
 
-  private Optional<String> node(ServiceSpec job, long slot, Optional<Task> last) {
+  /** Gives the job the data that only this replica has, and returns its node. No home of that applies to the job. */
+  private Optional<String> ownHomes(ServiceSpec.Builder job, long slot) {
+    Optional<Replica> replica = Optional.of(new Replica(name(), slot));
+    List<LocalVolume> own = LocalVolumes.stored(in).stream()
+        .filter(volume -> Replica.in(volume.getName()).equals(replica) && !volume.getNodeId().isEmpty())
+        .filter(volume -> volume.getUsersCount() > 0 && !VolumeNames.local(volume.getName()).isEmpty()).toList();
+    if (own.isEmpty()) {
+      return Optional.empty();
+    }
+    List<Mount> anonymous = own.stream().filter(volume -> !volume.getTarget().isEmpty())
+        .map(volume -> new AnonymousVolume(VolumeNames.local(volume.getName()), volume.getTarget()))
+        .flatMap(volume -> volume.mountIn(job.getTask(), service.getSpec()).stream()).toList();
+    job.setTask(AnonymousVolume.mountedBy(Task.newBuilder().setSpec(job.getTask()).build(), anonymous).getSpec());
+    job.getAnnotationsBuilder().putLabels(VolumeNames.UNPINNED, "true");
+    return Optional.of(own.getFirst().getNodeId());
+  }
+
+  private Optional<String> node(ServiceSpec job, Optional<Task> last) {
     List<Mount> local = job.getTask().getContainer().getMountsList().stream().filter(OneOff::isNodeLocal).toList();
     if (local.isEmpty()) {
       return Optional.empty();
@@ -97,7 +113,7 @@ record OneOffPlace(Invocation in, Service service, String place) {
     if (volumes(following, true).stream().anyMatch(LocalVolume::getHasHome)) {
       return Optional.empty();
     }
-    return slotsHome(slot).or(() -> last.map(Task::getNodeId))
+    return last.map(Task::getNodeId)
         .or(() -> onlyCopy(names(local.stream().filter(mount -> mount.getType() == Mount.Type.VOLUME), job)));
   }
 
@@ -110,14 +126,6 @@ record OneOffPlace(Invocation in, Service service, String place) {
     return names.isEmpty() ? List.of()
         : LocalVolumes.list(in, ListLocalVolumesRequest.newBuilder().addAllNames(names).setStoredOnly(storedOnly))
             .getVolumesList();
-  }
-
-  private Optional<String> slotsHome(long slot) {
-    String id = SlotHome.id(service.getId(), slot);
-    return !Sticky.isOn(service.getSpec()) ? Optional.empty()
-        : SlotHome.nodeWithData(in.control().listResources(ListResourcesRequest.newBuilder()
-                .setFilters(ListResourcesRequest.Filters.newBuilder().addIdPrefixes(id)).build()).getResourcesList().stream()
-            .filter(home -> home.getId().equals(id)).findFirst());
   }
 
   /** For volumes without a home, of a service without tasks. */

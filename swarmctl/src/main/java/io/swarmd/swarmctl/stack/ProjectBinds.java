@@ -7,11 +7,14 @@ import io.swarmd.api.FileTarget;
 import io.swarmd.api.Mount;
 import io.swarmd.api.SecretSpec;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.api.v1.PackedFile;
 import io.swarmd.compose.problem.Problem;
 import io.swarmd.compose.project.Project;
 import io.swarmd.compose.project.Storage;
 import io.swarmd.model.container.ContainerSetting;
+import io.swarmd.model.data.VolumeNames;
+import io.swarmd.model.data.VolumeWriter;
 import io.swarmd.model.digest.Sha256;
 import io.swarmd.model.files.PackedFiles;
 import io.swarmd.model.files.Upload;
@@ -36,8 +39,8 @@ import java.util.stream.Stream;
 
 /**
  * Converts bind mounts under the project directory into objects available on other nodes
- * (docs/reference/compose-files/deploys.md, 10). No rule separates settings from data, so a wrong guess must lose nothing: each
- * deploy re-uploads only paths that no task writes. A bind that stays in a spec is used in place.
+ * (docs/reference/compose-files/deploys.md, 10). No rule separates settings from data, so a wrong guess must lose nothing: a
+ * writable directory stays where its first deploy has put it, and its node decides which files it takes.
  */
 final class ProjectBinds {
 
@@ -45,8 +48,8 @@ final class ProjectBinds {
 
   /** To show to the user. */
   final List<Problem> warnings = new ArrayList<>();
-  /** The configs and secrets that have seeded a volume and are no longer updated, with the warning for a changed directory. */
-  final Map<String, Problem> usedSeeds = new LinkedHashMap<>();
+  /** The relative path of each writable directory that stays a bind, by its path on its node. */
+  final Map<String, String> dataDirectories = new LinkedHashMap<>();
   /** The directories that are too large for a config, by their path. */
   final Map<Path, DirectoryUpload> uploads = new LinkedHashMap<>();
 
@@ -54,7 +57,6 @@ final class ProjectBinds {
   private final StackSpecs wanted;
   private final StoredStack stored;
   private final Predicate<Path> mayUseInPlace;
-  private final boolean sendsAll;
   private final List<Problem> problems;
   private final Set<Path> secretFiles;
   private final List<Bind> binds = new ArrayList<>();
@@ -68,17 +70,13 @@ final class ProjectBinds {
     }
   }
 
-  /**
-   * @param mayUseInPlace whether tasks can mount a local path: this machine is a node, and the user is permitted
-   * @param sendsAll also upload paths that services so far mounted from their nodes
-   */
-  ProjectBinds(Project project, StackSpecs wanted, StoredStack stored, Predicate<Path> mayUseInPlace, boolean sendsAll,
+  /** @param mayUseInPlace whether tasks can mount a local path: this machine is a node, and the user is permitted */
+  ProjectBinds(Project project, StackSpecs wanted, StoredStack stored, Predicate<Path> mayUseInPlace,
       List<Problem> problems) {
     this.project = project;
     this.wanted = wanted;
     this.stored = stored;
     this.mayUseInPlace = mayUseInPlace;
-    this.sendsAll = sendsAll;
     this.problems = problems;
     this.secretFiles = project.secrets().values().stream().flatMap(secret -> secret.file().stream()).collect(Collectors.toSet());
   }
@@ -104,10 +102,8 @@ final class ProjectBinds {
       return;
     }
     Optional<Path> onNodes = storedSource(bind.source(), storedMounts(bind.service()).filter(Mount::getReadonly));
-    if (onNodes.isPresent() && !sendsAll) {
+    if (onNodes.isPresent() && Files.notExists(bind.source())) {
       keep(bind, onNodes.get());
-      warnings.add(problem(bind, "mounts " + onNodes.get()
-          + " from the node that runs the task, as before: deploy with --send-files to upload it with the stack"));
       return;
     }
     boolean hasData = binds.stream().anyMatch(other -> !other.mount().getReadonly() && other.source().startsWith(bind.source()));
@@ -122,7 +118,7 @@ final class ProjectBinds {
           + ", which does not exist: create it, or remove the mount"));
       return;
     }
-    send(bind, inPlace);
+    send(bind, inPlace, onNodes);
   }
 
   /** The outermost path containing this one that a service writes. All services that mount it must see the same files. */
@@ -169,25 +165,63 @@ final class ProjectBinds {
     return storedContainers().flatMap(user -> user.getConfigsList().stream()).anyMatch(used -> used.getConfigName().equals(name));
   }
 
-  /** Data stays where it is, whether the next deploy runs on a node or elsewhere. */
+  /** Data stays where it is, wherever the next deploy runs. */
   private void translateData(Bind bind, Path written) {
-    if (allStoredMounts().anyMatch(mount -> mount.getType() == Mount.Type.VOLUME && mount.getSource().equals(volume(written)))) {
+    String volume = volume(written);
+    if (allStoredMounts().anyMatch(mount -> mount.getType() == Mount.Type.VOLUME && mount.getSource().equals(volume))
+        || stored.homes().stream().anyMatch(home -> home.getName().equals(volume))) {
       mountVolume(bind, written, true);
-    } else if (!mayUseInPlace.test(bind.source())) {
-      Optional<Path> onNodes = storedSource(written, allStoredMounts());
-      if (onNodes.isPresent()) {
-        keep(bind, onNodes.get().resolve(written.relativize(bind.source())));
-      } else if (Files.isDirectory(written) || Files.notExists(written)) {
-        if (Files.notExists(written) || !staysOnNode(bind)) {
-          mountVolume(bind, written, false);
-        }
-      } else {
-        warnIf(!bind.mount().getReadonly(), bind, "sends the file " + displayPath(written)
-            + " with the stack, so tasks cannot write "
-            + "it: add :ro, or mount a volume");
-        send(bind, false);
-      }
+      return;
     }
+    Optional<Path> onNode = placeOf(written);
+    if (onNode.isPresent() || mayUseInPlace.test(bind.source())) {
+      Path place = onNode.orElse(written);
+      dataDirectories.put(withSlashes(place), displayPath(written));
+      keep(bind, place.resolve(written.relativize(bind.source())));
+      boolean isWriter = bind.source().equals(written) && !bind.mount().getReadonly();
+      if (isWriter && onNode.isPresent() && !isThisDirectory(written, place)) {
+        sendChanges(bind, written);
+      }
+    } else if (Files.isDirectory(written) || Files.notExists(written)) {
+      if (Files.notExists(written) || !staysOnNode(bind)) {
+        mountVolume(bind, written, false);
+      }
+    } else {
+      warnIf(!bind.mount().getReadonly(), bind,
+          "sends the file " + displayPath(written) + " with the stack, so tasks cannot write it: add :ro, or mount a volume");
+      send(bind, false, Optional.empty());
+    }
+  }
+
+  /** Where a node has a writable path of the project. Empty if none has, or if the user has moved it here on this node. */
+  private Optional<Path> placeOf(Path written) {
+    List<LocalVolume> homes = stored.homes().stream().filter(home -> home.getName().startsWith(project.name() + ":")).toList();
+    Optional<Path> found = homes.stream().filter(home -> home.getProjectPath().equals(displayPath(written))).findFirst()
+        .map(ProjectBinds::path).or(() -> storedSource(written, allStoredMounts())).or(() -> leftBehind(written, homes));
+    return found.filter(place -> !(isOnThisNode(written, place) && Files.notExists(place) && Files.exists(written)));
+  }
+
+  /** A home that another client or an earlier release has created does not know its relative path. */
+  private Optional<Path> leftBehind(Path written, List<LocalVolume> homes) {
+    Set<String> mounted = wanted.services.values().stream().flatMap(spec -> VolumeWriter.mounts(spec).stream())
+        .map(Mount::getSource).filter(source -> !source.equals(written.toString())).collect(Collectors.toSet());
+    List<Path> matches = homes.stream().filter(home -> home.getProjectPath().isEmpty() && home.getUsersCount() == 0)
+        .map(ProjectBinds::path).filter(path -> !mounted.contains(path.toString()))
+        .filter(path -> path.endsWith(project.directory().relativize(written))).toList();
+    return matches.size() == 1 ? Optional.of(matches.getFirst()) : Optional.empty();
+  }
+
+  private static Path path(LocalVolume directory) {
+    return Path.of(VolumeNames.source(directory.getName()));
+  }
+
+  private boolean isOnThisNode(Path written, Path place) {
+    return mayUseInPlace.test(written) && stored.homes().stream()
+        .filter(home -> home.getName().equals(project.name() + ":" + withSlashes(place))).allMatch(stored::isOnCalledManager);
+  }
+
+  private boolean isThisDirectory(Path written, Path place) {
+    return place.equals(written) && isOnThisNode(written, place);
   }
 
   private Stream<Mount> storedMounts(String service) {
@@ -207,7 +241,7 @@ final class ProjectBinds {
     return mounts.filter(mount -> mount.getType() == Mount.Type.BIND)
         .filter(mount -> mount.getSource().equals(source.toString()) || targets.contains(mount.getTarget())
             && (source.equals(project.directory()) || Path.of(mount.getSource()).endsWith(relative)))
-        .map(mount -> Path.of(mount.getSource())).findFirst().map(found -> mayUseInPlace.test(source) ? source : found);
+        .map(mount -> Path.of(mount.getSource())).findFirst();
   }
 
   private void keep(Bind bind, Path source) {
@@ -222,7 +256,8 @@ final class ProjectBinds {
     return stored.takesNoDirectories();
   }
 
-  private void send(Bind bind, boolean mayStay) {
+  /** @param onNodes where services have mounted it so far */
+  private void send(Bind bind, boolean mayStay, Optional<Path> onNodes) {
     if (!SentFile.isPlain(bind.source()) && staysOnNode(bind)) {
       return;
     }
@@ -233,7 +268,10 @@ final class ProjectBinds {
         sendAsConfigIfItFits(bind);
       }
     } catch (UnsendableException unsent) {
-      if (mayStay && unsent.reason != UnsendableException.Cause.LINK_OUT) {
+      if (onNodes.isPresent()) {
+        keep(bind, onNodes.get());
+        warnings.add(problem(bind, "mounts " + onNodes.get() + " from its node, as before: it " + unsent.getMessage()));
+      } else if (mayStay && unsent.reason == UnsendableException.Cause.NOT_PLAIN_FILES) {
         warnings.add(problem(bind, "mounts " + displayPath(bind.source()) + " from this node, and does not upload it: it "
             + unsent.getMessage()));
       } else {
@@ -270,9 +308,11 @@ final class ProjectBinds {
     }
     if (!uploads.containsKey(bind.source())) {
       DirectoryUpload upload = DirectoryUpload.read(project.name(), relative(bind.source()), bind.source());
+      if (upload.hasPrivateFiles()) {
+        throw new UnsendableException("is too large to be encrypted, and has files that are not world-readable",
+            UnsendableException.Cause.HAS_SECRET);
+      }
       uploads.put(bind.source(), upload);
-      warnIf(upload.hasPrivateFiles(), bind, "uploads " + upload.path()
-          + ", which has files that are not world-readable: nodes store them unencrypted");
     }
     Mount mount = uploads.get(bind.source()).upload().mountAt(bind.mount().getTarget());
     change(bind, spec -> {
@@ -284,7 +324,7 @@ final class ProjectBinds {
   private void reject(Bind bind, Path source, UnsendableException unsent) {
     String advice = switch (unsent.reason) {
       case LINK_OUT -> "put a copy in its place";
-      case HAS_SECRET -> "move that file out of it";
+      case HAS_SECRET -> "move private files out of it";
       case TOO_LARGE, NOT_PLAIN_FILES -> "put it into the image, or mount a volume";
     };
     problems.add(
@@ -346,42 +386,47 @@ final class ProjectBinds {
       spec.getTaskBuilder().getContainerBuilder().setMounts(index(bind, spec), mount);
       dropBindLabels(spec, mount.getTarget());
     });
-    String name = UploadedFileName.of(project.name(), relative(directory), true);
     if (exists) {
-      keepFirstContent(bind, directory, name);
-      return;
+      sendChanges(bind, directory);
+    } else if (Files.exists(directory)) {
+      sendFiles(bind, directory);
     }
-    boolean isThere = Files.exists(directory);
-    warnIf(!bind.mount().getReadonly(), bind, "is writable, so it becomes the volume " + volume(directory)
-        + (isThere ? ", which is filled from " + displayPath(directory) + " once: add :ro to send each change" : ""));
+  }
+
+  private void sendFiles(Bind bind, Path directory) {
+    String name = UploadedFileName.of(project.name(), relative(directory), true);
     try {
-      if (isThere) {
-        boolean isSecret = read(name, bind, directory, true).isPrivate();
-        change(bind, spec -> addReference(spec, name, isSecret, Optional.empty(), bind));
-      }
+      boolean isSecret = read(name, bind, directory, true).isPrivate();
+      change(bind, spec -> addReference(spec, name, isSecret, Optional.empty(), bind));
     } catch (UnsendableException unsent) {
       reject(bind, directory, unsent);
     }
   }
 
-  /** A change of the directory must not restart the services, as it would not reach them. */
-  private void keepFirstContent(Bind bind, Path directory, String name) {
-    boolean isSecret = isUsedSecret(name);
-    if (isSecret || isUsedConfig(name)) {
-      change(bind, spec -> addReference(spec, name, isSecret, Optional.empty(), bind));
+  /** Where there is nothing to send, services keep what they refer to, so that they do not restart. */
+  private void sendChanges(Bind bind, Path directory) {
+    String name = UploadedFileName.of(project.name(), relative(directory), true);
+    if (hasEntries(directory) && !holdsDatabase(directory)) {
+      sendFiles(bind, directory);
+    } else if (isUsedSecret(name) || isUsedConfig(name)) {
+      change(bind, spec -> addReference(spec, name, isUsedSecret(name), Optional.empty(), bind));
+    } else {
+      warnIf(Files.isRegularFile(directory), bind,
+          "is a writable file on its node, which does not receive changes to " + displayPath(directory));
     }
-    if (Files.notExists(directory) || usedSeeds.containsKey(name)) {
-      return;
-    }
-    Problem changed = problem(bind, "is the volume " + volume(directory) + ", which does not receive changes to "
-        + displayPath(directory)
-        + ": add :ro to send them, if no task writes there");
-    try {
-      read(name, bind, directory, true);
-      usedSeeds.put(name, changed);
-    } catch (UnsendableException grown) {
-      warnings.add(changed);
-    }
+  }
+
+  private static boolean hasEntries(Path directory) {
+    String[] names = directory.toFile().list();
+    return Files.isDirectory(directory) && (names == null || names.length > 0);
+  }
+
+  private boolean holdsDatabase(Path directory) {
+    return binds.stream().filter(bind -> bind.source().startsWith(directory)).anyMatch(bind -> {
+      ServiceSpec spec = wanted.services.get(bind.service());
+      return VolumeWriter.mounts(spec).stream().filter(mount -> mount.getTarget().equals(bind.mount().getTarget()))
+          .anyMatch(mount -> new VolumeWriter(spec, mount, List.of()).hasDatabaseFiles());
+    });
   }
 
   /** These labels are about binds, and would keep tasks off stock Engines, or be forbidden to a team. */

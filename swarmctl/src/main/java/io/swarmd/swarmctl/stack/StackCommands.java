@@ -49,10 +49,6 @@ public final class StackCommands {
   static final Flag PRUNE = Flag.toggle("--prune", "remove services that are no longer in the files");
   static final Flag DRY_RUN =
       Flag.toggle("--dry-run", "print what would be created, changed, restarted and removed; change nothing");
-  static final Flag SEND_FILES =
-      Flag.toggle("--send-files", "also upload the read-only files that running services mount from their nodes");
-  static final Flag KEEP_DATA =
-      Flag.toggle("--keep-data", "pin volumes already in use to the nodes where their services run");
   static final Flag VERIFY = Flag.toggle("--verify",
       "keep the old version until the new one works, or restore it (the default); the stack remembers --verify=false");
   static final Flag ACCEPT =
@@ -103,7 +99,7 @@ public final class StackCommands {
         // Lambdas, as method references would load the module that reads files at each start.
         Command.of("deploy", "Deploy or update a stack from Compose files", "<stack>",
             ArgumentRule.one("stack missing", "deploy command takes exactly 1 argument"),
-            Flag.together(List.of(FILES, PROFILES, ENV_FILES, PRUNE, DRY_RUN, SEND_FILES, KEEP_DATA, VERIFY, ACCEPT, RESOLVE,
+            Flag.together(List.of(FILES, PROFILES, ENV_FILES, PRUNE, DRY_RUN, VERIFY, ACCEPT, RESOLVE,
                 REGISTRY_AUTH), RevisionProgress.FLAGS),
             in -> ComposeFiles.deploy(in))
             .alias("up"),

@@ -37,7 +37,7 @@ final class StackDeployment {
     // Connects first, so that a failure or a password prompt comes once.
     in.control();
     images.prefetch(wanted.services.values());
-    this.stored = new StoredStack(in, project);
+    this.stored = new StoredStack(in, project, wanted);
     this.report = new DeployReport(in, project, wanted);
   }
 
@@ -68,7 +68,7 @@ final class StackDeployment {
     DeployStackRequest request = request().addAllUnbuilt(images.unbuilt()).addAllNotUploaded(images.notUploaded()).build();
     DeployStackResponse response = submission.submit(request);
     report.failIfRejected(response);
-    in.warn(translation.warnings(stored, response));
+    in.warn(translation.warnings(stored));
     if (isDryRun) {
       report.printPlan(request, response, stored, missing);
     } else {
@@ -87,8 +87,7 @@ final class StackDeployment {
   }
 
   private DeployStackRequest.Builder request() {
-    DeployStackRequest.Builder request = translation.request().setOnManager(in.isOnManager())
-        .setKeepData(in.on(StackCommands.KEEP_DATA.name()));
+    DeployStackRequest.Builder request = translation.request().setOnManager(in.isOnManager());
     request.getApplyBuilder().setPrune(in.on(StackCommands.PRUNE.name())).setOptions(RevisionProgress.options(in).toBuilder()
         .setAcceptChanges(in.on(StackCommands.ACCEPT.name())).setDryRun(in.on(StackCommands.DRY_RUN.name())));
     if (in.given(StackCommands.VERIFY.name())) {

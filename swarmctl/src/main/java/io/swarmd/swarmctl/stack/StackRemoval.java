@@ -16,16 +16,19 @@ import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.FailureReason;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.data.StackData;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Removes a stack's objects, except volumes, which hold users' data. */
+/** Removes a stack's objects, and on request its volumes. */
 final class StackRemoval {
 
   /** Networks are free once the managers have told the nodes to stop the tasks of removed services. */
   private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(10);
+  /** Volumes are free only once those tasks have stopped. */
+  private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
   private record Removal(String kind, Annotations annotations, Runnable removal) {
@@ -40,11 +43,19 @@ final class StackRemoval {
 
   static Command command() {
     return Command.of("remove", "Remove stacks with their networks, secrets and configs; volumes are kept", "<stack>...",
-        ArgumentRule.some("stack missing"), List.of(), in -> in.forEachArgument(stack -> remove(in, stack))).alias("rm", "down");
+        ArgumentRule.some("stack missing"), List.of(StackData.VOLUMES, StackData.YES),
+        in -> in.forEachArgument(stack -> remove(in, stack))).alias("rm", "down");
   }
 
   private static void remove(Invocation in, String stack) {
     List<Removal> found = find(in, stack);
+    if (in.on(StackData.VOLUMES.name())) {
+      StackData data = StackData.confirmed(in, stack, StackCommands.services(in, stack));
+      data.volumes().forEach(name -> found.add(new Removal("volume", Annotations.newBuilder().setName(name).build(),
+          () -> data.remove(name))));
+      data.directories().forEach(name -> found.add(new Removal("the home of", Annotations.newBuilder().setName(name).build(),
+          () -> data.forget(name))));
+    }
     if (found.isEmpty()) {
       in.err().println("Nothing found in stack: " + stack);
       return;
@@ -92,7 +103,8 @@ final class StackRemoval {
         if (code == Status.Code.NOT_FOUND) {
           return Optional.empty();
         }
-        if (code != Status.Code.FAILED_PRECONDITION || in.nanos() - began > REMOVAL_TIMEOUT.toNanos()) {
+        Duration timeout = object.kind.equals("volume") ? STOP_TIMEOUT : REMOVAL_TIMEOUT;
+        if (code != Status.Code.FAILED_PRECONDITION || in.nanos() - began > timeout.toNanos()) {
           return Optional.of(FailureReason.of(refused.getStatus()));
         }
       }

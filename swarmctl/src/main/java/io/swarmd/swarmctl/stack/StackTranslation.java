@@ -5,7 +5,6 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.ApplyStackRequest;
 import io.swarmd.api.v1.DeployStackRequest;
-import io.swarmd.api.v1.DeployStackResponse;
 import io.swarmd.api.v1.TestDeploymentRequest;
 import io.swarmd.compose.problem.Problem;
 import io.swarmd.compose.project.Deploy;
@@ -36,7 +35,7 @@ final class StackTranslation {
   private final Project project;
   private final List<Problem> problems = new ArrayList<>();
   private final List<Problem> warnings = new ArrayList<>();
-  private final Map<String, Problem> usedSeeds = new LinkedHashMap<>();
+  private final Map<String, String> dataDirectories = new LinkedHashMap<>();
   private final List<DirectoryUpload> uploads = new ArrayList<>();
   private final StackSpecs wanted;
 
@@ -56,7 +55,7 @@ final class StackTranslation {
   /** The objects that a team member would deploy. Queries no registry and builds no image. */
   static TestDeploymentRequest forMember(Invocation in, Project project) {
     StackTranslation translation = new StackTranslation(in, project);
-    StoredStack stored = new StoredStack(in, project);
+    StoredStack stored = new StoredStack(in, project, translation.wanted);
     translation.translate(stored, stored.allowedPaths().orElse(Set.of())::contains);
     DeployReport.failOn(translation.problems);
     DeployStackRequest request = translation.request().build();
@@ -78,11 +77,10 @@ final class StackTranslation {
 
   private void translate(StoredStack stored, Predicate<Path> mayUseInPlace) {
     wanted.services.replaceAll((name, spec) -> withStoredMode(name, spec, stored));
-    ProjectBinds binds =
-        new ProjectBinds(project, wanted, stored, mayUseInPlace, in.on(StackCommands.SEND_FILES.name()), problems);
+    ProjectBinds binds = new ProjectBinds(project, wanted, stored, mayUseInPlace, problems);
     binds.translate();
     warnings.addAll(binds.warnings);
-    usedSeeds.putAll(binds.usedSeeds);
+    dataDirectories.putAll(binds.dataDirectories);
     uploads.addAll(binds.uploads.values());
   }
 
@@ -94,7 +92,7 @@ final class StackTranslation {
   DeployStackRequest.Builder request() {
     DeployStackRequest.Builder request = DeployStackRequest.newBuilder().addAllNetworks(wanted.networks.values())
         .addAllVolumes(wanted.volumes.values()).addAllSecrets(wanted.secrets.values()).addAllConfigs(wanted.configs.values())
-        .addAllUsedSeeds(usedSeeds.keySet());
+        .putAllDataDirectories(dataDirectories);
     ApplyStackRequest.Builder apply = request.getApplyBuilder().setStack(project.name());
     project.inactiveServices().forEach(key -> apply.addNotPruned(ServiceTranslation.name(project, key)));
     for (ServiceSpec spec : wanted.services.values()) {
@@ -106,17 +104,12 @@ final class StackTranslation {
   }
 
   /** What is worth knowing about an accepted deploy. */
-  List<String> warnings(StoredStack stored, DeployStackResponse response) {
+  List<String> warnings(StoredStack stored) {
     List<Problem> all = new ArrayList<>(bridgeWarnings(stored));
     if (stored.nodes().size() > 1) {
       all.addAll(new GroupLabels(project).socketWarnings(wanted));
     }
     all.addAll(warnings);
-    usedSeeds.forEach((name, changed) -> {
-      if (response.getObjectsList().stream().noneMatch(seed -> seed.getName().equals(name) && seed.getSameData())) {
-        all.add(changed);
-      }
-    });
     return Stream.concat(all.stream().distinct().map(Problem::toString), replicaResets(stored).stream()).toList();
   }
 

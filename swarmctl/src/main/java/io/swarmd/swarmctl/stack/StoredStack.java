@@ -10,13 +10,18 @@ import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
 import io.swarmd.api.v1.GetRightsRequest;
 import io.swarmd.api.v1.GetRightsResponse;
+import io.swarmd.api.v1.ListLocalVolumesRequest;
+import io.swarmd.api.v1.ListLocalVolumesResponse;
+import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.compose.project.FileObject;
 import io.swarmd.compose.project.Project;
+import io.swarmd.model.data.VolumeWriter;
 import io.swarmd.model.placement.NodeRules;
 import io.swarmd.swarmctl.command.CurrentManagers;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Pending;
 import io.swarmd.swarmctl.command.SwarmdCall;
+import io.swarmd.swarmctl.data.LocalVolumes;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -36,8 +41,11 @@ final class StoredStack {
   private final Optional<GetRightsResponse> rights;
   private final List<String> externalSecrets;
   private final List<String> externalConfigs;
+  private final ListLocalVolumesResponse data;
 
-  StoredStack(Invocation in, Project project) {
+  StoredStack(Invocation in, Project project, StackSpecs wanted) {
+    boolean mountsPaths = wanted.services.values().stream().flatMap(spec -> VolumeWriter.mounts(spec).stream())
+        .anyMatch(mount -> ProjectBinds.isInProject(project, mount));
     managers = CurrentManagers.query(in);
     Pending<List<Network>> allNetworks =
         Pending.start(() -> in.control().listNetworks(ListNetworksRequest.getDefaultInstance()).getNetworksList());
@@ -45,12 +53,15 @@ final class StoredStack {
     Pending<List<Config>> configs = Pending.start(() -> configs(in, externalNames(project.configs())));
     Pending<Optional<GetRightsResponse>> ownRights =
         Pending.start(() -> SwarmdCall.unlessDocker(() -> in.access().getRights(GetRightsRequest.getDefaultInstance())));
+    Pending<ListLocalVolumesResponse> homes = Pending.start(() -> !mountsPaths ? ListLocalVolumesResponse.getDefaultInstance()
+        : LocalVolumes.list(in, ListLocalVolumesRequest.newBuilder().setStoredOnly(true)));
     // The invocation remembers the result.
     Pending.start(in::isOnManager);
     StackCommands.services(in, project.name()).forEach(service -> services.put(name(service), service));
     networks = allNetworks.get();
     nodes = managers.nodes();
     rights = ownRights.get();
+    data = homes.get();
     externalSecrets = secrets.get().stream().map(secret -> secret.getSpec().getAnnotations().getName()).toList();
     externalConfigs = configs.get().stream().map(config -> config.getSpec().getAnnotations().getName()).toList();
   }
@@ -82,6 +93,16 @@ final class StoredStack {
 
   Optional<Service> service(String name) {
     return Optional.ofNullable(services.get(name));
+  }
+
+  /** All that have a node. Empty for a project that mounts none of its own paths. */
+  List<LocalVolume> homes() {
+    return data.getVolumesList().stream().filter(volume -> !volume.getNodeId().isEmpty()).toList();
+  }
+
+  /** Whether that is the manager which this client has called. */
+  boolean isOnCalledManager(LocalVolume home) {
+    return home.getNodeId().equals(data.getNodeId());
   }
 
   boolean hasNetwork(String name) {

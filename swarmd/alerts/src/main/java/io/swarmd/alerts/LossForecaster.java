@@ -3,7 +3,6 @@ package io.swarmd.alerts;
 import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
-import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.api.v1.LossEffect.Code;
 import io.swarmd.api.v1.LossForecast;
 import io.swarmd.api.v1.NodeLoss;
@@ -91,7 +90,7 @@ final class LossForecaster {
     if (stack.isEmpty()) {
       addSwarm(node, effects);
     }
-    MountedVolumes.dataOn(node, view).stream().map(LocalVolume::getName).filter(this::isSelected)
+    MountedVolumes.dataOn(node, view).stream().filter(this::isSelected)
         .forEach(volume -> SafeBackup.of(volume, view).ifPresentOrElse(
             backup -> effects.addBackedUp(volume, Duration.between(backup.time(), now)),
             () -> effects.add(Code.DATA_WITHOUT_BACKUP, volume)));

@@ -36,6 +36,7 @@ import io.swarmd.api.v1.TestedObject;
 import io.swarmd.api.v1.User;
 import io.swarmd.api.v1.VolumeHomesGrpc;
 import io.swarmd.model.access.Policy;
+import io.swarmd.model.data.Home;
 import io.swarmd.model.data.SlotVolumes;
 import io.swarmd.model.data.Sticky;
 import io.swarmd.model.node.NetworkCarrier;
@@ -43,6 +44,7 @@ import io.swarmd.model.release.Release;
 import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.service.Stack;
 import io.swarmd.store.Table;
+import io.swarmd.store.data.Homes;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -208,13 +210,12 @@ class DataRulesTest {
 
   @ParameterizedTest
   @CsvSource({"data, volume data", "/srv/db, directory /srv/db"})
-  void plainServiceIsNotReleasedFromItsDataSilently(String source, String shown) {
+  void constraintThatRulesOutTheDataOfAPlainServiceIsNamed(String source, String shown) {
     ServiceSpec.Builder plain = on("a", spec("my_db postgres", source, FILES));
     plain.getAnnotationsBuilder().clearLabels();
     create(plain);
 
-    assertThat(update("my_db", spec -> spec.getTaskBuilder().clearPlacement())).singleElement().asString()
-        .contains("no longer keep it on a, which has its " + shown);
+    assertThat(update("my_db", spec -> spec.getTaskBuilder().clearPlacement())).isEmpty();
     assertThat(update("my_db", spec -> on("a", spec))).isEmpty();
     assertThat(update("my_db", spec -> on("b", spec))).singleElement().asString().contains("rule out a, which has its " + shown);
   }
@@ -316,8 +317,8 @@ class DataRulesTest {
   @Test
   void pathThatLosesItsDataIsNamed() {
     run(postgres("shop_db"));
-    assertThat(update("shop_db", spec -> on("b", spec))).containsExactly(
-        "the constraints of shop_db rule out a, which has its volume shop_data: its tasks start elsewhere without the data");
+    assertThat(update("shop_db", spec -> on("b", spec)))
+        .containsExactly("the constraints of shop_db rule out a, which has its volume shop_data: its tasks wait");
     assertThat(update("shop_db", spec -> spec.getTaskBuilder().getContainerBuilder().getMountsBuilder(0).setSource("new")))
         .singleElement().asString().contains("no longer mounts volume shop_data on a at " + FILES + ", but volume new");
     assertThat(update("shop_db", spec -> spec.getTaskBuilder().getContainerBuilder().clearMounts()))
@@ -385,23 +386,37 @@ class DataRulesTest {
   }
 
   @Test
+  void directoryOfAnotherCheckoutIsRefusedUntilItIsPinned() {
+    run(spec("shop_git gitea", "/ci/1/gitea", "/data"));
+    pin("shop:/ci/1/gitea");
+    Home used = Homes.named("shop:/ci/1/gitea", control.store.store().view()).orElseThrow().withToCreate(false);
+    control.store.commit(used.resource(Optional.of(control.store.get(Table.RESOURCE, used.id()))));
+    Consumer<ServiceSpec.Builder> fromElsewhere =
+        spec -> spec.getTaskBuilder().getContainerBuilder().getMountsBuilder(0).setSource("/ci/2/gitea");
+
+    assertThatThrownBy(() -> update("shop_git", fromElsewhere))
+        .hasMessageContaining("has its data in directory /ci/1/gitea on a");
+    pin("shop:/ci/2/gitea");
+    assertThat(update("shop_git", fromElsewhere)).singleElement().asString().contains("no longer mounts directory /ci/1/gitea");
+  }
+
+  @Test
   void drainAndRemovalNameTheVolumesOfTheNode() {
     run(postgres("shop_db"));
-    run(spec("shop_web app", "uploads", "/uploads"));
     pin("shop_data");
     pin("unused");
     assertThat(planDrain(false).getRefusal()).startsWith("a has volume shop_data (shop_db). Add --move-data");
     ChangePlan plan = control.serving(PlansTest::plans).call(_ -> PlansGrpc.newFutureStub(control.channel)
         .planAvailability(PlanAvailabilityRequest.newBuilder().setNodeId("a").setDrain(true).build()));
     assertThat(plan.getRefusal()).startsWith("a has volume shop_data (shop_db). Move data and drain");
-    assertThat(planDrain(true).getToMoveMap()).containsOnlyKeys("shop_data");
-    assertThat(planDrain(true).getNotesList()).containsExactly("volume unused stays on a: no service mounts it");
+    assertThat(planDrain(true).getToMoveMap()).containsOnlyKeys("shop_data", "unused");
+    assertThat(planDrain(false).getNotesList()).containsExactly("volume unused stays on a: no service mounts it");
     UpdateNodeRequest.Builder drain = UpdateNodeRequest.newBuilder().setNodeId("a")
         .setNodeVersion(control.store.get(Table.NODE, "a").getMeta().getVersion());
     drain.getSpecBuilder().setAvailability(NodeSpec.Availability.DRAIN);
-    assertThat(control.call(stub -> stub.updateNode(drain.build())).getWarningsList()).hasSize(2).asString()
-        .contains("volume uploads has no home: shop_web will start elsewhere", "volume shop_data (shop_db): its tasks wait");
+    assertThat(control.call(stub -> stub.updateNode(drain.build())).getWarningsList()).singleElement().asString()
+        .contains("volume shop_data (shop_db): its tasks wait");
     assertThat(control.call(stub -> stub.removeNode(RemoveNodeRequest.newBuilder().setNodeId("a").setForce(true).build()))
-        .getWarningsList()).hasSize(3).asString().contains("volume shop_data stays on a");
+        .getWarningsList()).hasSize(2).asString().contains("volume shop_data stays on a");
   }
 }

@@ -283,8 +283,7 @@ class HostDirectoriesTest {
 
     run(db, "b");
     assertThat(plan().getErrorsList()).isEmpty();
-    assertThat(plan().getGroupsList()).as("it may be shared").isEmpty();
-    assertThat(plan().getWarnings(0)).contains("--keep-data");
+    assertThat(plan().getGroupsList()).as("a deploy does not choose").isEmpty();
   }
 
   @Test
@@ -293,12 +292,10 @@ class HostDirectoriesTest {
     mounts("a", EMPTY, "nas:/a", "a");
     mounts("b", CONTENT, "nas:/b", "b");
     assertThat(onlyGroup().getNodeId()).isEqualTo("b");
-    mounts("a", CONTENT, "nas:/a", "a");
-    assertThat(onlyGroup().getNodeId()).isEqualTo("b");
 
+    mounts("a", CONTENT, "nas:/a", "a");
     mounts("b", EMPTY, "nas:/b", "b");
     assertThat(plan().getGroupsList()).as("a home would keep it away from its data").isEmpty();
-    assertThat(plan().getWarnings(0)).contains("has no home");
   }
 
   @ParameterizedTest
@@ -327,18 +324,11 @@ class HostDirectoriesTest {
   }
 
   @Test
-  void runningServiceIsPinnedOnlyWhereItRuns() {
+  void runningServiceIsPinnedWhereItRuns() {
     run(service("db", "/srv/db"), "b");
-    has("a", DB, CONTENT);
-    has("b", DB, EMPTY);
-    assertThat(plan().getGroupsList()).isEmpty();
-    assertThat(plan().getWarnings(0)).contains("--keep-data");
+    has("a", DB, EMPTY);
+    has("b", DB, CONTENT);
 
-    request.setKeepData(true);
-    assertThat(onlyGroup().getNodeId()).isEqualTo("b");
-
-    request.setKeepData(false).clearServices();
-    service("db", "/srv/db", "shop_more");
     assertThat(onlyGroup().getNodeId()).isEqualTo("b");
   }
 

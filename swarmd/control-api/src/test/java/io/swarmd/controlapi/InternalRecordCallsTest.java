@@ -22,8 +22,6 @@ import io.swarmd.api.UpdateResourceRequest;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.v1.DoorSettings;
 import io.swarmd.model.data.Home;
-import io.swarmd.model.data.HomeData;
-import io.swarmd.model.data.SlotHome;
 import io.swarmd.model.route.ProxySecrets;
 import io.swarmd.model.secret.InternalSecrets;
 import io.swarmd.store.Table;
@@ -43,7 +41,7 @@ class InternalRecordCallsTest {
 
   @Test
   void volumeHomeIsNeitherRemovedNorChanged() {
-    Home home = new Home("db", "w1", "w1", "", "", "", HomeData.NEW, false);
+    Home home = Home.undecided("db").on("w1", "w1");
     control.store.commit(Home.EXTENSION, home.resource(Optional.empty()));
     Resource before = stored(home.id());
 
@@ -71,18 +69,6 @@ class InternalRecordCallsTest {
     assertThatThrownBy(() -> control.call(stub -> stub.createResource(CreateResourceRequest.newBuilder()
         .setKind("swarmd.volume-homes").setAnnotations(Annotations.newBuilder().setName(Home.id("db"))).build())))
         .hasMessageStartingWith("FAILED_PRECONDITION");
-  }
-
-  @Test
-  void releasedClientsForgetASlotButCannotDamageIt() {
-    SlotHome home = new SlotHome("db", 1, "w1", "w1");
-    control.store.commit(SlotHome.EXTENSION, home.resource(Optional.empty()));
-    Resource.Builder damaged = stored(home.id()).toBuilder();
-    damaged.getAnnotationsBuilder().removeLabels("slot");
-
-    assertThatThrownBy(() -> relabel(damaged.build())).hasMessageContaining("'swarmctl service forget'");
-    relabel(home.forgotten().resource(Optional.empty()));
-    assertThat(SlotHome.of(stored(home.id()))).contains(home.forgotten());
   }
 
   @Test

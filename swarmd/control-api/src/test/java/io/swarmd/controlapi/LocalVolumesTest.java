@@ -35,7 +35,6 @@ import io.swarmd.model.access.Policy;
 import io.swarmd.model.data.Home;
 import io.swarmd.model.data.HomeData;
 import io.swarmd.model.data.LocalVolumeRow;
-import io.swarmd.model.data.SlotHome;
 import io.swarmd.model.data.Sticky;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.release.Release;
@@ -51,7 +50,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The calls for local volumes and their homes (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.8 and 24.9). */
+/** The calls for local volumes and their homes (docs/reference/orchestration/homes.md). */
 class LocalVolumesTest {
 
   private final ControlFixture control = new ControlFixture();
@@ -158,13 +157,13 @@ class LocalVolumesTest {
   void volumeOfAStickySlotIsListedWithItsProblemAndOnlyOtherCopiesAreRemoved() {
     ServiceSpec.Builder spec = spec("db", "data");
     spec.getAnnotationsBuilder().putLabels(Sticky.LABEL, "true");
-    Resource slot = new SlotHome(control.create(spec).getId(), 1, "a", "a").resource(Optional.empty());
-    control.store.commit(SlotHome.EXTENSION);
-    control.store.commit(HomeData.confirmed("one", 1).inSlot(slot, "data"));
+    control.create(spec);
+    control.store.commit(Home.EXTENSION);
+    control.store.commit(Home.undecided("db.1@data").on("a", "a").with(HomeData.confirmed("one", 1)).resource(Optional.empty()));
     control.disks.put("b", List.of(copy("data")));
 
-    assertThat(list("data").getVolumes(0).getProblem()).contains("a has lost volume data", "service forget db.1");
-    assertThatThrownBy(() -> remove("data", "a")).hasMessageContaining("a service mounts volume data");
+    assertThat(list("db.1@data").getVolumes(0).getProblem()).contains("a has lost volume data", "volume forget db.1@data");
+    assertThatThrownBy(() -> remove("data", "a")).hasMessageContaining("a has volume data of db.1, which is in use");
     assertThat(remove("data", "b")).containsExactly("b");
   }
 
@@ -199,13 +198,13 @@ class LocalVolumesTest {
     task.setDesiredState(TaskState.RUNNING).getStatusBuilder().setState(TaskState.RUNNING);
     control.store.commit(task.build());
     set("data", "a");
-    String before = Home.dataId(control.store.get(Table.RESOURCE, Home.id("data")));
+    String before = dataId("data");
 
     assertThatThrownBy(() -> set("data", "b")).hasMessageContaining("a task of db uses volume data on a");
     assertThatThrownBy(() -> set("data", "")).hasMessageContaining("swarmctl service stop db");
     change("a", node -> node.getStatusBuilder().setState(NodeStatus.State.DOWN));
     set("data", "b");
-    assertThat(Home.dataId(control.store.get(Table.RESOURCE, Home.id("data")))).isNotEqualTo(before);
+    assertThat(dataId("data")).isNotEqualTo(before);
     set("data", "");
     assertThat(home("data").orElseThrow().isForgotten()).isTrue();
   }
@@ -239,7 +238,7 @@ class LocalVolumesTest {
     control.create(on("!=b", spec("proxy", "two", "three")));
     create(HomeGroup.newBuilder().addAllNames(List.of("one", "two", "three", "unused")).setNodeId("a"));
 
-    assertThat(move("a", true)).isEqualTo(Map.of("one", "c", "two", "c", "three", "c"));
+    assertThat(move("a", true)).isEqualTo(Map.of("one", "c", "two", "c", "three", "c", "unused", "b"));
     assertThat(home("one").orElseThrow().movesTo()).isEmpty();
     assertThatThrownBy(() -> move("a", false)).hasMessageEndingWith("node a is not drained");
     change("a", node -> node.getSpecBuilder().setAvailability(Availability.DRAIN));
@@ -336,5 +335,10 @@ class LocalVolumesTest {
     assertThat(move("a", false)).containsEntry("shop_db", "b");
     assertThat(drain("a", "c")).containsEntry("shop_db", "b");
     assertThatThrownBy(() -> set("shop_db", "b")).hasMessageStartingWith("PERMISSION_DENIED");
+  }
+
+  private String dataId(String name) {
+    Resource stored = control.store.get(Table.RESOURCE, Home.id(name));
+    return Home.of(stored).orElseThrow().dataId(stored);
   }
 }

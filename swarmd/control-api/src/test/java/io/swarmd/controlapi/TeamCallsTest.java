@@ -72,7 +72,7 @@ import io.swarmd.api.v1.ToTask;
 import io.swarmd.api.v1.User;
 import io.swarmd.controlapi.HeldStreams.Responses;
 import io.swarmd.model.access.Policy;
-import io.swarmd.model.data.SlotHome;
+import io.swarmd.model.data.Home;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.schedule.ExecRuns;
 import io.swarmd.proto.CallingUser;
@@ -353,10 +353,10 @@ class TeamCallsTest {
   }
 
   @Test
-  void membersChangeNoResourceButForgetTheirSlots() {
+  void membersChangeNoResource() {
     update("alice", change(shop, image("other")));
-    SlotHome home = new SlotHome(shop.getId(), 1, "w1", "w1");
-    control.store.commit(SlotHome.EXTENSION);
+    Home home = Home.undecided(shop.getSpec().getAnnotations().getName() + ".1@").on("w1", "w1");
+    control.store.commit(Home.EXTENSION);
     control.store.commit(home.resource(Optional.empty()));
     BiFunction<String, Resource, Message> write = (user, next) -> as(user).call(stub -> stub.updateResource(
         UpdateResourceRequest.newBuilder().setResourceId(next.getId()).setAnnotations(next.getAnnotations())
@@ -364,12 +364,9 @@ class TeamCallsTest {
 
     assertThatThrownBy(() -> write.apply("alice", control.store.get(Table.RESOURCE, shop.getId())))
         .hasMessageContaining("is the history of a service");
-    assertRejected("may not change resource",
-        () -> write.apply("alice", new SlotHome(shop.getId(), 1, "m1", "m1").resource(Optional.empty())));
-    Resource forgotten = home.forgotten().resource(Optional.empty());
-    assertThatThrownBy(() -> write.apply("bob", forgotten)).hasMessageStartingWith("NOT_FOUND");
-    var _ = write.apply("alice", forgotten);
-    assertThat(SlotHome.of(control.store.get(Table.RESOURCE, forgotten.getId()))).contains(home.forgotten());
+    Resource moved = home.on("m1", "m1").resource(Optional.empty());
+    assertThatThrownBy(() -> write.apply("alice", moved)).hasMessageContaining("is the home of a volume");
+    assertThatThrownBy(() -> write.apply("bob", moved)).hasMessageStartingWith("NOT_FOUND");
   }
 
   @Test

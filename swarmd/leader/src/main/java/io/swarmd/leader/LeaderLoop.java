@@ -16,7 +16,6 @@ import io.swarmd.membership.machine.CoLocatedEngines;
 import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.model.scaling.TaskUse;
 import io.swarmd.orchestrator.TaskOrchestrator;
-import io.swarmd.orchestrator.data.SlotHomes;
 import io.swarmd.orchestrator.dependency.SecretAndConfigRotation;
 import io.swarmd.orchestrator.enforcer.ConstraintEnforcer;
 import io.swarmd.orchestrator.enforcer.GroupEnforcer;
@@ -103,7 +102,6 @@ public record LeaderLoop(String name, Environment environment, Supplier<? extend
         new LeaderLoop("one-offs", shared, AbandonedOneOffs::new),
         new LeaderLoop("start-gate", shared, () -> new StartGate(settings.deploys())),
         new LeaderLoop("changed-data", shared, SecretAndConfigRotation::new),
-        new LeaderLoop("slot-homes", shared, SlotHomes::new),
         new LeaderLoop("constraint-enforcer", shared, ConstraintEnforcer::new),
         new LeaderLoop("group-enforcer", shared, GroupEnforcer::new),
         new LeaderLoop("volumes", shared, () -> new VolumeLoop(settings.drivers())),

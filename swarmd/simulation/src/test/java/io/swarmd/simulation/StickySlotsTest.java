@@ -3,6 +3,7 @@ package io.swarmd.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.api.CreateServiceRequest;
+import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.NodeSpec;
@@ -15,9 +16,10 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateNodeRequest;
 import io.swarmd.api.UpdateServiceRequest;
+import io.swarmd.api.v1.SetHomeRequest;
 import io.swarmd.controlapi.ControlService;
 import io.swarmd.loop.SimulatedEnvironment;
-import io.swarmd.model.data.SlotHome;
+import io.swarmd.model.data.Home;
 import io.swarmd.model.data.Sticky;
 import io.swarmd.model.node.NetworkCarrier;
 import io.swarmd.model.task.TaskStates;
@@ -28,11 +30,11 @@ import io.swarmd.simulation.machine.TaskBehavior;
 import io.swarmd.simulation.network.Conditions;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.data.Homes;
 import io.swarmd.store.simulated.LogFaults;
 import io.swarmd.testtools.Seeds;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -86,7 +88,7 @@ class StickySlotsTest {
   void slotWaitsForItsNodeAndReportsWhy() {
     start("true", 1);
     String home = task().getNodeId();
-    String waits = "waits for host-" + home + ", which has its data: ";
+    String waits = "waits for host-" + home + ", which has volume data-1: ";
 
     setNode(home, node -> node.setAvailability(Availability.DRAIN));
     advance(SETTLE_TIME);
@@ -103,7 +105,8 @@ class StickySlotsTest {
     advance(SETTLE_TIME);
     assertThat(task().getStatus().getErr()).isEqualTo(waits + "it was removed from the swarm");
 
-    new StickyWorkload(new Random(1), answers).forget(view(), control(), slot -> true);
+    cluster.leader().flatMap(SimulatedManager::homes).orElseThrow()
+        .setHome(SetHomeRequest.newBuilder().setServiceId(service().getId()).setSlot(1).build(), answers.then(_ -> { }));
     advance(SETTLE_TIME);
     assertThat(running().get(1L)).isNotEqualTo(home).isEqualTo(home());
   }
@@ -142,6 +145,7 @@ class StickySlotsTest {
   @Test
   void addingLabelKeepsNodesAndRemovingItDropsHomes() {
     start("false", 6);
+    change(spec -> spec.getTaskBuilder().getContainerBuilder().clearMounts());
     Map<Long, String> first = running();
 
     change(spec -> {
@@ -150,9 +154,9 @@ class StickySlotsTest {
       spec.getTaskBuilder().setForceUpdate(1);
     });
     assertThat(running()).isEqualTo(first);
-    assertThat(SlotHome.of(view().all(Table.RESOURCE))).hasSize(6);
+    assertThat(Homes.all(view())).filteredOn(home -> !home.hasFiles()).hasSize(6);
     change(spec -> spec.getAnnotationsBuilder().removeLabels(Sticky.LABEL));
-    assertThat(SlotHome.of(view().all(Table.RESOURCE))).isEmpty();
+    assertThat(Homes.all(view())).allMatch(Home::hasFiles);
   }
 
   @Test
@@ -163,22 +167,22 @@ class StickySlotsTest {
     advance(SETTLE_TIME);
 
     assertThat(running().get(1L)).isNotEqualTo(source).isEqualTo(home());
-    assertThat(worker(home()).machine().data().of(task())).isEqualTo(3);
+    assertThat(worker(home()).machine().data().all()).containsEntry("data-1", 3L);
   }
 
   @Test
   @Tag("automation-39")
   void anotherTargetIsChosenWhenOneDiesAndTheSourceIsWaitedFor() {
     String source = beginMove();
-    String target = task().getNodeId();
+    String target = Homes.named("data-1", view()).orElseThrow().movesTo();
 
     cluster.crash(worker(target), true);
     cluster.crash(worker(source), true);
     advance(SETTLE_TIME);
     assertThat(home()).isEqualTo(source);
     assertThat(running()).isEmpty();
-    assertThat(task().getStatus().getErr()).containsAnyOf("which has its data: it is down", "broke off");
-    assertThat(worker(source).machine().data().of(task())).isEqualTo(2);
+    assertThat(task().getStatus().getErr()).endsWith("which has volume data-1: it is down");
+    assertThat(worker(source).machine().data().all()).containsEntry("data-1", 2L);
     cluster.start(worker(source));
     advance(SETTLE_TIME);
     assertThat(running().get(1L)).isNotIn(source, target).isEqualTo(home());
@@ -249,7 +253,7 @@ class StickySlotsTest {
     start("move", 1);
     String source = task().getNodeId();
     setNode(source, node -> node.setAvailability(Availability.DRAIN));
-    advanceUntil(() -> task().getCopyFromNodeId().equals(source) && task().getStatus().getState() == TaskState.PREPARING);
+    advanceUntil(() -> !Homes.named("data-1", view()).orElseThrow().moveId().isEmpty());
     return source;
   }
 
@@ -266,7 +270,8 @@ class StickySlotsTest {
     ServiceSpec.Builder spec = ServiceSpec.newBuilder();
     spec.getAnnotationsBuilder().setName("db").putLabels(Sticky.LABEL, label);
     spec.getReplicatedBuilder().setReplicas(replicas);
-    spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/db:1");
+    spec.getTaskBuilder().getContainerBuilder().setImage("registry.example/db:1").addMountsBuilder().setType(Mount.Type.VOLUME)
+        .setSource("data-{{.Task.Slot}}").setTarget("/data");
     control().createService(CreateServiceRequest.newBuilder().setSpec(spec).build(), answers.then(created -> { }));
     advance(Duration.ofSeconds(30));
   }
@@ -323,8 +328,7 @@ class StickySlotsTest {
   }
 
   private String home() {
-    Optional<String> stored = SlotHome.nodeWithData(view().get(Table.RESOURCE, SlotHome.id(task().getServiceId(), 1)));
-    return stored.orElseThrow();
+    return Homes.of(task(), view()).getFirst().nodeId();
   }
 
   private SimulatedWorker worker(String nodeId) {

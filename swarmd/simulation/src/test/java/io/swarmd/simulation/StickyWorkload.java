@@ -1,17 +1,15 @@
 package io.swarmd.simulation;
 
-import io.swarmd.api.Resource;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateConfig.UpdateOrder;
-import io.swarmd.api.UpdateResourceRequest;
-import io.swarmd.controlapi.ControlService;
-import io.swarmd.model.data.SlotHome;
+import io.swarmd.api.v1.SetHomeRequest;
+import io.swarmd.controlapi.data.VolumeHomesService;
+import io.swarmd.model.data.Home;
 import io.swarmd.model.data.Sticky;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.store.StoreView;
-import io.swarmd.store.Table;
+import io.swarmd.store.data.Homes;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.function.Predicate;
 
@@ -46,17 +44,16 @@ final class StickyWorkload {
     return spec.build();
   }
 
-  /** Unpins a few slots, including running ones. */
-  void forgetSome(StoreView view, ControlService control) {
-    forget(view, control, home -> random.nextInt(4) == 0);
+  /** Unpins a few slots. Managers refuse that for those that run. */
+  void forgetSome(StoreView view, VolumeHomesService homes) {
+    forget(view, homes, _ -> random.nextInt(4) == 0);
   }
 
-  void forget(StoreView view, ControlService control, Predicate<SlotHome> which) {
-    for (Resource stored : view.all(Table.RESOURCE)) {
-      SlotHome.of(stored).filter(home -> !home.isForgotten() && which.test(home)).ifPresent(home -> control.updateResource(
-          UpdateResourceRequest.newBuilder().setResourceId(stored.getId()).setResourceVersion(stored.getMeta().getVersion())
-              .setAnnotations(home.forgotten().resource(Optional.empty()).getAnnotations()).build(),
-          answers.then(response -> { })));
+  void forget(StoreView view, VolumeHomesService homes, Predicate<Home> which) {
+    for (Home home : Homes.all(view)) {
+      if (!home.isForgotten() && which.test(home)) {
+        homes.setHome(SetHomeRequest.newBuilder().setName(home.name()).build(), answers.then(response -> { }));
+      }
     }
   }
 }

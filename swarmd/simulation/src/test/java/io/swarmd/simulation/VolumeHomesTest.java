@@ -89,7 +89,7 @@ class VolumeHomesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void replicaWithoutAHomeStaysWithItsDataUntilItsNodeFails(boolean hasHostPort) {
+  void replicaOfAnyClientStaysWithItsData(boolean hasHostPort) {
     start(1);
     String node = cluster.workers().getLast().nodeId();
     ServiceSpec.Builder db = spec("db", "data");
@@ -110,7 +110,8 @@ class VolumeHomesTest {
 
     cluster.crash(worker(node), true);
     advance(SETTLE_TIME);
-    assertThat(running().get("db")).isNotNull().isNotEqualTo(node);
+    assertThat(running()).doesNotContainKey("db");
+    assertThat(errors()).anyMatch(error -> error.endsWith("which has volume data: it is down"));
   }
 
   @Test
@@ -252,7 +253,7 @@ class VolumeHomesTest {
   }
 
   @Test
-  void volumeThatHadNoTaskDuringTheDrainFollowsLater() {
+  void volumeMovesWithoutATask() {
     start(1);
     deploy(spec("db", "data"), spec("backup", "data", "dumps"));
     String home = home("data");
@@ -261,7 +262,7 @@ class VolumeHomesTest {
     advance(SETTLE_TIME);
     move(home);
     advance(SETTLE_TIME);
-    assertThat(home("dumps")).isEqualTo(home).isNotEqualTo(home("data"));
+    assertThat(home("dumps")).isNotEqualTo(home).isEqualTo(home("data"));
 
     setAvailability(home, Availability.ACTIVE);
     update("backup", spec -> spec.getReplicatedBuilder().setReplicas(1));

@@ -118,7 +118,7 @@ final class Workload {
     if (random.nextInt(3) == 0) {
       cluster.rotateRoot(leader);
     } else if (random.nextBoolean()) {
-      sticky.forgetSome(leader.store().orElseThrow().view(), leader.control().orElseThrow());
+      sticky.forgetSome(leader.store().orElseThrow().view(), leader.homes().orElseThrow());
     } else {
       cluster.joinWithoutConnecting(leader);
     }
@@ -275,7 +275,7 @@ final class Workload {
     StoreView view = leader.store().orElseThrow().view();
     Set<String> machines = cluster.workers().stream().map(SimulatedWorker::nodeId).collect(Collectors.toSet());
     cluster.admit(leader);
-    sticky.forget(view, control, home -> !machines.contains(home.nodeId()));
+    sticky.forget(view, leader.homes().orElseThrow(), home -> !machines.contains(home.nodeId()));
     boolean first = true;
     for (Node node : view.all(Table.NODE)) {
       if (!machines.contains(node.getId())) {

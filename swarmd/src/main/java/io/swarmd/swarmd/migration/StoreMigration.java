@@ -10,7 +10,7 @@ public interface StoreMigration {
 
   /** All migrations, in the order in which they run. Their releases must not decrease. */
   List<StoreMigration> ALL = List.of(new KeysInCertificates(), new RestartCounts(), new NetworkEncryption(),
-      new LastGoodVersions());
+      new LastGoodVersions(), new SlotHomes("slot-homes", new Release(7)), new SlotHomes("last-slot-homes", new Release(8)));
 
   /** It is stored, so it must never change. */
   String name();

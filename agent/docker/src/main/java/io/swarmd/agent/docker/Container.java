@@ -3,9 +3,12 @@ package io.swarmd.agent.docker;
 import com.github.dockerjava.api.command.HealthState;
 import com.github.dockerjava.api.command.HealthStateLog;
 import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.ContainerConfig;
 import com.github.dockerjava.api.model.ExposedPort;
 import com.github.dockerjava.api.model.HealthCheck;
+import com.github.dockerjava.api.model.HostConfig;
+import com.github.dockerjava.api.model.Mount;
 import com.github.dockerjava.api.model.Ports;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineRefusal;
@@ -13,6 +16,8 @@ import io.swarmd.agent.docker.request.TaskLabels;
 import io.swarmd.agent.exec.ExitFailure;
 import io.swarmd.agent.system.KernelLog;
 import io.swarmd.api.ContainerStatus;
+import io.swarmd.model.data.AnonymousVolume;
+import io.swarmd.model.data.SlotVolumes;
 import io.swarmd.model.time.WireTime;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -20,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The state of a container, as returned by one call to the Engine. */
 record Container(InspectContainerResponse inspected) {
@@ -135,6 +142,21 @@ record Container(InspectContainerResponse inspected) {
   /** Whether the health check has not reported a result yet. */
   boolean isBeingChecked() {
     return health().equals("starting") || awaitsCheckAfterPause();
+  }
+
+  /** Its volumes whose names an Engine has chosen. */
+  List<AnonymousVolume> anonymousVolumes() {
+    return Stream.ofNullable(inspected.getMounts()).flatMap(List::stream)
+        .filter(mount -> mount.getName() != null && AnonymousVolume.isName(mount.getName()) && mount.getDestination() != null)
+        .map(mount -> new AnonymousVolume(mount.getName(), SlotVolumes.plainPath(mount.getDestination().getPath()))).toList();
+  }
+
+  /** Those of them that were created with it, and not mounted by name. */
+  List<String> createdVolumes() {
+    HostConfig host = inspected.getHostConfig();
+    Set<String> named = Stream.concat(Stream.ofNullable(host.getMounts()).flatMap(List::stream).map(Mount::getSource),
+        Stream.ofNullable(host.getBinds()).flatMap(Stream::of).map(Bind::getPath)).collect(Collectors.toSet());
+    return anonymousVolumes().stream().map(AnonymousVolume::name).filter(name -> !named.contains(name)).toList();
   }
 
   ContainerStatus status() {

@@ -17,8 +17,12 @@ import io.swarmd.model.expansion.PayloadTemplates;
 import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.service.Stack;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Creates the container of a task, and before it everything that it needs. Existing objects are not changed. */
 record ContainerCreation(TaskContainer wanted, EngineDevices devices, PayloadTemplates payloads,
@@ -107,7 +111,7 @@ record ContainerCreation(TaskContainer wanted, EngineDevices devices, PayloadTem
     List<Mount> files = wanted.files().isEmpty() ? List.of()
         : context.files().orElseThrow().make(wanted.task().getId(), wanted.mountedFiles());
     try {
-      ObjectNode request = wanted.request(files, VolumeMounts.of(wanted.task(), volumes), devices.found());
+      ObjectNode request = withEarlierVolumes(image).request(files, VolumeMounts.of(wanted.task(), volumes), devices.found());
       devices.applyCdi(request);
       addSecretVariables(request);
       context.defaults().addTo(request, wanted.task(), image.name(), context.probing());
@@ -133,6 +137,12 @@ record ContainerCreation(TaskContainer wanted, EngineDevices devices, PayloadTem
       throw new TemporaryFailure("the name " + image.name() + " was reassigned to a different image");
     }
     return made;
+  }
+
+  private TaskContainer withEarlierVolumes(ImagePull.LocalImage image) {
+    Supplier<Set<String>> declared = () -> context.engine().json("/images/" + image.name() + "/json").at("/Config/Volumes")
+        .propertyStream().map(Map.Entry::getKey).collect(Collectors.toSet());
+    return context.moves().anonymous().map(kept -> wanted.withTask(kept.handOver(wanted.task(), declared))).orElse(wanted);
   }
 
   private RuntimeException explain(EngineRefusal refused) {

@@ -2,8 +2,8 @@ package io.swarmd.agent.docker;
 
 import io.swarmd.agent.access.TaskAccess;
 import io.swarmd.agent.docker.access.ContainerAccess;
-import io.swarmd.agent.docker.data.IncomingVolumes;
 import io.swarmd.agent.docker.data.PostgresServers;
+import io.swarmd.agent.docker.data.TaskDataChecks;
 import io.swarmd.agent.docker.device.EngineDevices;
 import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.docker.request.TaskContainer;
@@ -42,7 +42,7 @@ final class DockerController implements TaskController {
   private final Function<String, MountedVolume> volumes;
   private final DockerExecutorContext context;
   private final ImagePull pull;
-  private final IncomingVolumes incoming;
+  private final TaskDataChecks data;
   private final OwnerWatch owners;
   private final EngineContainer onEngine;
   private final TaskVolumes localVolumes;
@@ -76,7 +76,7 @@ final class DockerController implements TaskController {
     this.engineLosses = context.events().losses();
     this.owners = new OwnerWatch(wanted.task(), context);
     this.pull = new ImagePull(wanted, context);
-    this.incoming = new IncomingVolumes(wanted.task(), context.moves());
+    this.data = new TaskDataChecks(wanted.task(), context.moves());
     this.onEngine = new EngineContainer(wanted, context);
     this.localVolumes = new TaskVolumes(wanted, payloads, context);
     this.uploads = new UploadVolumes(wanted.task(), context);
@@ -102,7 +102,7 @@ final class DockerController implements TaskController {
 
   @Override
   public void update(Task task) {
-    incoming.update(task);
+    data.update(task);
   }
 
   @Override
@@ -110,7 +110,6 @@ final class DockerController implements TaskController {
     progress = listener;
     pull.onProgress(text -> listener.accept(ReasonCode.OTHER, text));
     uploads.onProgress(text -> listener.accept(ReasonCode.OTHER, text));
-    incoming.onProgress(text -> listener.accept(ReasonCode.OTHER, text));
   }
 
   @Override
@@ -122,13 +121,7 @@ final class DockerController implements TaskController {
   public CompletableFuture<Void> prepare() {
     return runLocked(() -> {
       requireWanted();
-      // The container is made after the copy. If it exists, it may have run, and its volumes must stay as they are.
-      if (incoming.isWanted() && onEngine.find().isEmpty()) {
-        // A task whose image is missing fails before its data has gone all the way.
-        pull.await();
-        incoming.copy();
-      }
-      incoming.beforeCreation();
+      data.beforeCreation();
       if (owners.names().isEmpty()) {
         create();
       } else {
@@ -243,7 +236,7 @@ final class DockerController implements TaskController {
       engineLosses = context.events().losses();
       new PostgresServers(context.engine()).requireNoTwin(wanted.task(), container.id());
       context.disks().ifPresent(disks -> disks.beforeStart(wanted.task()));
-      incoming.beforeStart(!again, context.known());
+      data.beforeStart(!again, context.known());
       startedHere = true;
       context.plugin().ifPresent(plugin -> plugin.freePorts(wanted.task()));
       context.files().ifPresent(localVolumes::fill);
@@ -287,7 +280,7 @@ final class DockerController implements TaskController {
   }
 
   private void recordStatus(Container container) {
-    status = Optional.of(container.status());
+    status = Optional.of(container.status().toBuilder().addAllAnonymousVolumes(localVolumes.keepAnonymous(container)).build());
     if (container.hasEnded()) {
       over = true;
       readings.stopMeasuring();
@@ -430,8 +423,7 @@ final class DockerController implements TaskController {
     over = true;
     pull.cancel();
     uploads.cancel();
-    incoming.cancel();
-    return incoming.whileStopping(runLocked(() -> onEngine.findOwn().ifPresent(container -> {
+    return data.whileStopping(runLocked(() -> onEngine.findOwn().ifPresent(container -> {
       if (container.hasEnded()) {
         recordStatus(container);
       } else {
@@ -520,6 +512,5 @@ final class DockerController implements TaskController {
     exitWatch.cancel();
     pull.cancel();
     uploads.cancel();
-    incoming.cancel();
   }
 }

@@ -235,8 +235,7 @@ public final class DockerExecutor implements TaskExecutor {
     volumes().ifPresent(
         volumes -> features.handle(ToCase.VOLUME, (request, answer) -> volumes.send(request.getVolume(), answer)));
     features.keepVolumes(new KeptVolumes(context.moves()));
-    LocalVolumeCalls local = new LocalVolumeCalls(engine, context.moves());
-    features.handle(ToCase.LOCAL_VOLUMES, (request, answer) -> local.handle(request.getLocalVolumes()).writeTo(answer));
+    features.handle(ToCase.LOCAL_VOLUMES, (request, answer) -> localVolumes().handle(request.getLocalVolumes()).writeTo(answer));
     VolumeSteps steps = new VolumeSteps(engine, context.moves(), context.disks(), features.managers(), context.images(),
         nodeLabel.get(TaskLabels.NODE_ID));
     steps.removeLeftovers();
@@ -264,6 +263,10 @@ public final class DockerExecutor implements TaskExecutor {
 
   void setVolumes(RemoteVolumes volumes) {
     context.moves().setRemoteVolumes(volumes);
+  }
+
+  LocalVolumeCalls localVolumes() {
+    return new LocalVolumeCalls(engine, context.moves());
   }
 
   Optional<OfferedVolumes> volumes() {

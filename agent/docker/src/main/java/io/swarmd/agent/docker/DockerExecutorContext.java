@@ -9,9 +9,12 @@ import io.swarmd.agent.docker.image.ImageExchange;
 import io.swarmd.agent.docker.plugin.NetworkPlugin;
 import io.swarmd.agent.docker.request.TaskContainer;
 import io.swarmd.model.network.NetworkTraits;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 
 /**
  * The state that all tasks of an executor share.
@@ -23,7 +26,7 @@ import java.util.concurrent.Executor;
  * @param probing whether health checks are run here and not by the Engine
  * @param socket replaces Docker's socket in containers that mount it; empty for the Engine's own
  * @param images exchanges images with other nodes; empty if they all come from registries
- * @param moves exchanges volumes of sticky slots with other nodes
+ * @param moves has the data on this node
  * @param disks empty if the Engine is on another machine
  * @param known ids of the tasks whose containers must be kept; thread-safe
  */
@@ -64,10 +67,16 @@ record DockerExecutorContext(
   }
 
   /**
-   * Removes a container with its anonymous volumes, whether it runs or not. Does nothing if it no longer exists or is being
-   * removed.
+   * Removes a container with the anonymous volumes that no slot keeps, whether it runs or not. Does nothing if it no longer
+   * exists or is being removed.
    */
   void remove(String container) {
-    engine.tryRemove(client -> client.removeContainerCmd(container).withForce(true).withRemoveVolumes(true).exec());
+    Map<Boolean, List<String>> byIsKept = moves.anonymous().map(anonymous -> Container.find(engine, container).stream()
+        .flatMap(found -> found.createdVolumes().stream()).collect(Collectors.groupingBy(anonymous::isKept))).orElse(Map.of());
+    boolean keepsAny = byIsKept.containsKey(true);
+    engine.tryRemove(client -> client.removeContainerCmd(container).withForce(true).withRemoveVolumes(!keepsAny).exec());
+    if (keepsAny) {
+      byIsKept.getOrDefault(false, List.of()).forEach(name -> engine.tryRemove(client -> client.removeVolumeCmd(name).exec()));
+    }
   }
 }

@@ -117,23 +117,6 @@ final class TaskFiles {
     }
   }
 
-  /**
-   * Copies a packed folder into a volume that is empty and was never filled. Tasks that share the volume take turns.
-   *
-   * @param data the folder in which the Engine keeps the volume's files
-   */
-  synchronized void fillVolume(Path data, TaskFile file, PayloadTemplates payloads) {
-    PackedFile folder = unpack(file, payloads);
-    if (!folder.hasFolder()) {
-      throw new IllegalArgumentException("the volume at " + file.path() + " cannot be filled with a single file");
-    }
-    try {
-      Unpacking.populateVolume(folder, data);
-    } catch (IOException failure) {
-      throw new UncheckedIOException("the volume at " + file.path() + " cannot be filled: " + failure, failure);
-    }
-  }
-
   private static ByteString data(TaskFile file, PayloadTemplates payloads) {
     return switch (file.kind()) {
       case SECRET -> payloads.secret(file.id()).data();
@@ -141,7 +124,7 @@ final class TaskFiles {
     };
   }
 
-  private static PackedFile unpack(TaskFile file, PayloadTemplates payloads) {
+  static PackedFile unpack(TaskFile file, PayloadTemplates payloads) {
     ByteString data = data(file, payloads);
     try {
       return PackedFiles.unpack(data);

@@ -12,6 +12,9 @@ import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.api.v1.IncomingMove;
+import io.swarmd.api.v1.LocalVolumesCall;
+import io.swarmd.api.v1.MoveProgress;
 import io.swarmd.api.v1.ReadVolumeRequest;
 import io.swarmd.api.v1.SlotVolume;
 import io.swarmd.api.v1.VolumeCall;
@@ -49,7 +52,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Volumes follow their slot between the Engines a and b; the test is the manager. If {@code OTHER_ENGINE} names a later Engine,
+ * Volumes move between the Engines a and b; the test is the manager. If {@code OTHER_ENGINE} names a later Engine,
  * that is b.
  */
 @Timeout(300)
@@ -71,7 +74,8 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
 
   private final Map<String, DockerExecutor> executors = new ConcurrentHashMap<>();
   private final Map<String, DockerNode> nodes = new ConcurrentHashMap<>();
-  private final Map<String, Task> tasks = new ConcurrentHashMap<>();
+  /** The source of each move, by its id. */
+  private final Map<String, String> sources = new ConcurrentHashMap<>();
   private final AtomicInteger reads = new AtomicInteger();
   private final AtomicInteger questions = new AtomicInteger();
   private final String volume = "data" + ++made;
@@ -134,11 +138,10 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
   @Override
   public InputStream read(ReadVolumeRequest request) throws IOException {
     reads.incrementAndGet();
-    Task task = tasks.get(request.getTaskId());
+    String source = sources.get(request.getMoveId());
     ByteArrayOutputStream parts = new ByteArrayOutputStream();
-    executors.get(task.getCopyFromNodeId()).volumes().orElseThrow().send(call.toBuilder().setTaskId(task.getId())
-        .setNodeName(task.getCopyFromNodeId()).setVolume(SlotVolume.newBuilder().setName(volume)
-            .setServiceId(task.getServiceId()).setSlot(task.getSlot()).setDataId(dataId)).build(), parts);
+    executors.get(source).volumes().orElseThrow().send(call.toBuilder().setTaskId(request.getMoveId()).setNodeName(source)
+        .setVolume(SlotVolume.newBuilder().setName(volume).setDataId(dataId)).build(), parts);
     return way.apply(parts.toByteArray());
   }
 
@@ -149,18 +152,38 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
   }
 
   /** Assigns a task whose volume is mounted where the image has files of its own. */
-  private Task.Builder assign(String node, String from, String line, VolumeClaim... claims) {
+  private Task.Builder assign(String node, String line, VolumeClaim... claims) {
     Task.Builder task = TestTasks.task("move" + ++made, container -> container.setImage(EngineImage.NAME)
         .addCommand("sh").addArgs("-c").addArgs(line).setStopGracePeriod(Duration.getDefaultInstance())
         .addMounts(Mount.newBuilder().setType(Mount.Type.VOLUME).setSource(volume).setTarget("/etc")))
-        .setNodeId(node + volume).setCopyFromNodeId(from).addAllVolumeClaims(List.of(claims));
-    tasks.put(task.getId(), task.build());
+        .setNodeId(node + volume).addAllVolumeClaims(List.of(claims));
     nodes.get(node).assign(task);
     return task;
   }
 
-  private Task.Builder assign(String node, String from) {
-    return assign(node, from, ":");
+  /** Polls a copy, as the leader does. */
+  private final class Move {
+
+    private final String target;
+    private final String id = "move-" + ++made;
+
+    Move(String source, String target) {
+      this.target = target;
+      sources.put(id, source);
+    }
+
+    MoveProgress poll() throws IOException {
+      return executors.get(target).localVolumes().handle(
+          LocalVolumesCall.newBuilder().setReceive(IncomingMove.newBuilder().setHome(volume).setMoveId(id)).build()).getMove();
+    }
+
+    void completes() {
+      await().atMost(RealEngine.TIMEOUT).until(this::poll, MoveProgress::getDone);
+    }
+
+    void fails(String reason) {
+      await().atMost(RealEngine.TIMEOUT).untilAsserted(() -> assertThat(poll().getError()).contains(reason));
+    }
   }
 
   private void completes(String node, Task.Builder task) {
@@ -194,19 +217,20 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
   @Tag("automation-38")
   void volumeMovesIntactAndReplacesOldCopyOnReturn() {
     String before = filled("a");
-    Task.Builder first = assign("a", "", "sleep 1000");
+    Task.Builder first = assign("a", "sleep 1000");
     nodes.get("a").await(first, TaskState.RUNNING);
-    Task.Builder second = assign("b", "a");
-    waits("b", second, "container web.1." + first.getId() + " runs with the volume");
+    Move second = new Move("a", "b");
+    second.fails("container web.1." + first.getId() + " runs with the volume");
     nodes.get("a").shutDown(first);
-    completes("b", second);
+    second.completes();
+    completes("b", assign("b", ":"));
     assertThat(in("b", LIST)).isEqualTo(before).isEqualTo(in("a", LIST))
         .contains("./hard f 70:71 4750 2").doesNotContain("passwd");
     assertThat(ENGINES.get("b").docker("volume", "inspect", "-f", "{{.Labels.owner}}", volume).orFail()).isEqualTo("us");
 
     String changed = in("b", "rm -r deep; echo new > new; touch -d @1000000001 . new\n" + LIST);
     restart("a");
-    completes("a", assign("a", "b"));
+    new Move("b", "a").completes();
     assertThat(in("a", LIST)).isEqualTo(changed);
     for (Engine engine : ENGINES.values()) {
       assertThat(engine.docker("ps", "-a").orFail() + engine.docker("images", "-a").orFail())
@@ -220,15 +244,15 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
     Files.write(volumes("a").resolve(volume).resolve("swarmd-stamp"),
         VolumeStamp.newBuilder().setIdentity("one").setGeneration(1).build().toByteArray());
     call = VolumeCall.newBuilder().setClaim(claim("a", 1).toBuilder().setMoveId("move")).setReceiverName("b").build();
-    completes("b", assign("b", "a"));
+    new Move("a", "b").completes();
     ENGINES.get("b").docker("run", "-d", "--name=left", "--network=none", "--label=com.docker.swarm.task.name=db.1.old",
         "--volume=" + volume + ":/data", EngineImage.NAME, "sleep", "1000").orFail();
-    Task.Builder second = assign("b", "", ":", claim("b", 2));
+    Task.Builder second = assign("b", ":", claim("b", 2));
     await().atMost(RealEngine.TIMEOUT).until(() -> nodes.get("b").status(second).getErr().contains("docker stop left"));
     ENGINES.get("b").docker("rm", "--force", "left").orFail();
     completes("b", second);
 
-    Task.Builder ofRestoredSwarm = assign("a", "", ":", claim("a", 1));
+    Task.Builder ofRestoredSwarm = assign("a", ":", claim("a", 1));
     waits("a", ofRestoredSwarm, "a has an old copy of volume " + volume + ", which has moved to b");
     // Managers that know of the move have cancelled it.
     nodes.get("a").assign(ofRestoredSwarm.setVolumeClaims(0, call.getClaim()));
@@ -236,7 +260,7 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
 
     ENGINES.get("b").docker("container", "prune", "--force").orFail();
     ENGINES.get("b").docker("volume", "rm", volume).orFail();
-    Task.Builder next = assign("b", "", ":", claim("b", 2));
+    Task.Builder next = assign("b", ":", claim("b", 2));
     waits("b", next, "waits for its data: b has lost volume " + volume);
     assertThat(has("b")).isFalse();
     ENGINES.get("b").docker("volume", "create", volume).orFail();
@@ -250,24 +274,24 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
 
   @Test
   @Tag("automation-39")
-  void taskWaitsThroughEveryFaultOfTheCopy() throws InterruptedException {
+  void copyIsRepeatedAfterEveryFault() {
     String before = filled("a");
     way = parts -> new ByteArrayInputStream(parts, 0, parts.length - 40);
-    Task.Builder task = assign("b", "a");
-    waits("b", task, "cannot copy volume " + volume + ": the copy was interrupted");
+    Move move = new Move("a", "b");
+    move.fails("cannot copy volume " + volume + ": the copy was interrupted");
     way = parts -> {
       parts[2_000_000] ^= 1;
       return new ByteArrayInputStream(parts);
     };
-    waits("b", task, "the data was damaged in transit");
+    move.fails("the data was damaged in transit");
 
     CountDownLatch halfway = new CountDownLatch(1);
     way = parts -> stuckHalfway(parts, halfway);
-    halfway.await();
+    await().atMost(RealEngine.TIMEOUT).until(() -> !move.poll().getDone() && halfway.getCount() == 0);
     way = ByteArrayInputStream::new;
     assertThat(has("b")).isTrue();
     restart("b");
-    completes("b", task);
+    move.completes();
     assertThat(in("b", LIST)).isEqualTo(before).isEqualTo(in("a", LIST));
   }
 
@@ -344,12 +368,10 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
     filled("a");
     Machine machine = ENGINES.get("b").machine();
     machine.run("mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", volumes("b").toString()).orFail();
-    Task.Builder task = assign("b", "a");
+    Move move = new Move("a", "b");
     try {
-      waits("b", task, "no space left on this node for volume " + volume);
+      move.fails("no space left on this node for volume " + volume);
     } finally {
-      nodes.get("b").shutDown(task);
-      nodes.get("b").await(task, TaskState.SHUTDOWN);
       machine.run("umount", "-l", volumes("b").toString()).orFail();
     }
   }
@@ -357,18 +379,15 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
   @Test
   void dataThatATaskHasUsedIsNeverCopiedOver() {
     filled("a");
-    Task.Builder moved = assign("b", "a", "echo written > /etc/new");
-    completes("b", moved);
-    // An agent that has lost the task's status prepares it again.
-    nodes.get("b").controller(moved).prepare().join();
-    assertThat(reads).hasValue(1);
-    waits("b", assign("b", "a"), "this node has other data under that name: save it, then run \"swarmctl volume rm ");
+    new Move("a", "b").completes();
+    completes("b", assign("b", "echo written > /etc/new"));
+    new Move("a", "b").fails("this node has other data under that name: save it, then run \"swarmctl volume rm ");
     assertThat(in("b", "cat new")).isEqualTo("written");
 
     // The node gave the volume away, but the slot ran there again.
-    completes("a", assign("a", "", "echo later > /etc/hard"));
+    completes("a", assign("a", "echo later > /etc/hard"));
     restart("a");
-    waits("a", assign("a", "b"), "this node has other data under that name");
+    new Move("b", "a").fails("this node has other data under that name");
     assertThat(in("a", "cat hard")).isEqualTo("later");
     assertThat(reads).hasValue(1);
   }
@@ -376,10 +395,11 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
   @Test
   void copyFromBeforeTheSlotWasForgottenIsNeverCopiedOver() {
     String before = filled("a");
-    completes("b", assign("b", "a", "rm -r /etc/deep"));
+    new Move("a", "b").completes();
+    completes("b", assign("b", "rm -r /etc/deep"));
 
     dataId = "begun anew";
-    waits("a", assign("a", "b"), "this node has data from before the slot was forgotten: save it, then run");
+    new Move("b", "a").fails("this node has data from before the volume was forgotten: save it, then run");
     assertThat(in("a", LIST)).isEqualTo(before);
   }
 
@@ -393,7 +413,8 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
 
   @Test
   void missingSourceVolumeStartsFresh() {
-    completes("b", assign("b", "a"));
+    new Move("a", "b").completes();
+    completes("b", assign("b", ":"));
     assertThat(in("b", "cat passwd")).contains("plain");
     assertThat(has("a")).isFalse();
   }
@@ -401,8 +422,9 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
   @Test
   void oldCopyStaysUntilTheManagersConfirmTheNewPlace() {
     String before = filled("a");
-    completes("a", assign("a", ""));
-    completes("b", assign("b", "a"));
+    completes("a", assign("a", ":"));
+    new Move("a", "b").completes();
+    completes("b", assign("b", ":"));
     try (var engine = new io.swarmd.agent.docker.engine.Engine(ENGINES.get("a").address());
         VolumeMoves afterADay = new VolumeMoves(engine, java.time.Duration.ofMillis(50))) {
       afterADay.setRemoteVolumes(this);
@@ -413,6 +435,22 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
       await().atMost(RealEngine.TIMEOUT).until(() -> !has("a"));
     }
     assertThat(records("b")).isEmptyDirectory();
+  }
+
+  @Test
+  void anonymousVolumeGoesToTheNextTaskOfItsSlotOnly() {
+    String count = "echo >> /data/runs; exit $(wc -l < /data/runs)";
+    for (int[] slotAndRuns : new int[][] {{1, 1}, {1, 2}, {2, 1}, {1, 3}}) {
+      Task.Builder task = TestTasks.task("anonymous" + ++made, container -> container.setImage(EngineImage.NAME)
+          .addCommand("sh").addArgs("-c").addArgs(count)
+          .addMounts(Mount.newBuilder().setType(Mount.Type.VOLUME).setTarget("/data")))
+          .setServiceId(volume).setSlot(slotAndRuns[0]).setNodeId("a" + volume);
+      nodes.get("a").assign(task);
+      nodes.get("a").await(task, TaskState.FAILED);
+      assertThat(nodes.get("a").status(task).getContainer().getExitCode()).isEqualTo(slotAndRuns[1]);
+      nodes.get("a").controller(task).remove().join();
+      restart("a");
+    }
   }
 
   @Test
@@ -427,18 +465,17 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
         '02000000 01000600ffffffff 0200060021000000 04000000ffffffff 10000600ffffffff 20000000ffffffff'))"
         """ + show);
 
-    completes("b", assign("b", "a"));
+    new Move("a", "b").completes();
 
     assertThat(in("b", show)).isEqualTo(before).startsWith("0 ").contains("posix_acl_access", "kept");
   }
 
   @Test
-  void aFileThatCannotBeCopiedIsNamedAndTheTaskWaits() {
+  void aFileThatCannotBeCopiedIsNamed() {
     filled("a");
     in("a", "for n in {1..20}; do mkdir $(printf 'f%.0s' {1..240}); cd f*f; done; echo last > lost");
-    Task.Builder task = assign("b", "a");
-    waits("b", task, "not all files can be written: tar: ./ffff");
-    nodes.get("b").shutDown(task);
+    Move move = new Move("a", "b");
+    move.fails("not all files can be written: tar: ./ffff");
     in("a", "rm -r f*f");
   }
 }

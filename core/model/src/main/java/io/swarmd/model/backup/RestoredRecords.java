@@ -7,7 +7,6 @@ import io.swarmd.api.Secret;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.model.data.Home;
 import io.swarmd.model.data.HomeData;
-import io.swarmd.model.data.SlotHome;
 import java.util.Optional;
 
 /** Adjusts the records about volumes when a swarm is restored: the nodes' disks have not gone back in time with it. Pure. */
@@ -20,7 +19,13 @@ public final class RestoredRecords {
     return Home.of(backedUp).map(home -> home.unverified().resource(stored))
         .or(() -> VolumeBackup.of(backedUp).map(state -> VolumeBackup.resource(withoutPendingWork(state), stored)))
         .or(() -> ImageBackupRecord.withoutRuns(backedUp))
-        .orElseGet(() -> SlotHome.of(backedUp).isPresent() ? HomeData.unverifiedSlot(backedUp) : backedUp);
+        .orElseGet(() -> backedUp.getKind().equals(Home.FORMER_SLOT_KIND) ? unverified(backedUp) : backedUp);
+  }
+
+  /** The migration applies this to each volume of the slot. */
+  private static Resource unverified(Resource slot) {
+    return slot.toBuilder().setAnnotations(slot.getAnnotations().toBuilder().putAllLabels(HomeData.NEW.unverified().labels()))
+        .build();
   }
 
   /** Without waiting for its heartbeat. Until then its tasks would get traffic, and restores would wait for them. */

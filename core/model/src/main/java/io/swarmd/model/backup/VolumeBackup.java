@@ -9,6 +9,7 @@ import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.api.v1.VolumeRun.Step;
 import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.model.data.Home;
+import io.swarmd.model.data.Replica;
 import io.swarmd.model.data.SlotVolumes;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.reason.ReasonCode;
@@ -16,6 +17,7 @@ import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.record.InternalResources;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.schedule.PlannedTimes;
+import io.swarmd.model.service.Stack;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.Durations;
 import io.swarmd.model.time.WireTime;
@@ -61,9 +63,10 @@ public final class VolumeBackup {
   /** The volume that a restore fills. That of a directory begins with the stack's name too, and so has the same owner. */
   public static String spareName(String volume, String timestamp) {
     if (!VolumeNames.isDirectory(volume)) {
-      return volume + BEFORE + timestamp;
+      return VolumeNames.local(volume) + Replica.in(volume).map(replica -> "." + replica).orElse("") + BEFORE + timestamp;
     }
-    return volume.substring(0, volume.indexOf(':')) + "_directory-" + SlotVolumes.hash(volume) + BEFORE + timestamp;
+    String stack = Stack.of(VolumeNames.owner(volume));
+    return (stack.isEmpty() ? "" : stack + "_") + "directory-" + SlotVolumes.hash(volume) + BEFORE + timestamp;
   }
 
   /** The id of a snapshot, as restic lists it. */

@@ -39,14 +39,17 @@ public final class Database {
       "/(var/lib|bitnami)/(postgresql|pgsql|mysql|mariadb|mongodb|redis|valkey)(/\\d+)?(/(data|main|docker))?(/pgdata)?/?"
           + "|/home/postgres/pgdata(/data)?/?");
   private static final Pattern GENERIC_DIRECTORY = Pattern.compile("/(data|data/db|pgdata)/?");
+  private static final Pattern REDIS = Pattern.compile("redis|valkey");
   private static final Pattern BEFORE_PROGRAM = Pattern.compile(";|exec|--|-[elux]*c|.*entrypoint(\\.sh)?");
 
+  private final ServiceSpec spec;
   private final ContainerSpec container;
   private final List<String> words;
   private final boolean runsServer;
   private final boolean hasDatabaseName;
 
   public Database(ServiceSpec spec) {
+    this.spec = spec;
     container = spec.getTask().getContainer();
     words = Stream.concat(container.getCommandList().stream(), container.getArgsList().stream())
         .flatMap(text -> Stream.of(text.replaceAll("[;&|\\n]", " ; ").split("[\\s\"'=]+")))
@@ -88,6 +91,26 @@ public final class Database {
   /** False for a backup tool that mounts a server's files. */
   boolean isServer() {
     return runsServer || hasDatabaseName;
+  }
+
+  /** Whether it is a server that would keep its data in an anonymous volume at this path. A plain Redis is a cache. */
+  public boolean keepsDataAt(String path) {
+    Mount anonymous = Mount.newBuilder().setTarget(path).build();
+    ServiceSpec.Builder with = spec.toBuilder();
+    with.getTaskBuilder().getContainerBuilder().addMounts(anonymous);
+    Database completed = new Database(with.build());
+    return isAnyServer() && !isCache() && completed.mayHaveFilesIn(anonymous);
+  }
+
+  /** Whether the spec alone shows a server whose files are in no named mount. */
+  public boolean hasAnonymousData() {
+    return runsServer && !isCache()
+        && container.getMountsList().stream().noneMatch(mount -> hasFilesIn(mount) && !SlotVolumes.isAnonymous(mount));
+  }
+
+  private boolean isCache() {
+    boolean isRedis = Stream.concat(Stream.of(container.getImage()), words.stream()).anyMatch(REDIS.asPredicate());
+    return isRedis && option("--appendonly", "no").equals("no") && !option("--save", "").matches("[0-9]+");
   }
 
   boolean hasPostgresImage() {

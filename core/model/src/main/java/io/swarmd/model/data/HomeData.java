@@ -1,12 +1,11 @@
 package io.swarmd.model.data;
 
-import io.swarmd.api.Annotations;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import io.swarmd.api.Node;
-import io.swarmd.api.Resource;
 import io.swarmd.api.v1.VolumeClaim;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** What a volume's home knows about its data. The components are described in {@link VolumeClaim}. Pure. */
 public record HomeData(VolumeClaim.State state, String identity, long generation, String moveId, String obstacle) {
@@ -18,62 +17,23 @@ public record HomeData(VolumeClaim.State state, String identity, long generation
   private static final String GENERATION = "data-generation";
   private static final String MOVE = "data-move";
   private static final String OBSTACLE = "data-obstacle";
+  private static final Pattern DIGITS = Pattern.compile("[0-9]{1,18}");
 
   /** Empty if the labels are malformed. */
-  static Optional<HomeData> of(Map<String, String> labels) {
-    return of(labels, "");
-  }
-
-  private static Optional<HomeData> of(Map<String, String> labels, String suffix) {
-    String generation = labels.getOrDefault(GENERATION + suffix, "0");
-    return Optional.ofNullable(VolumeClaim.State.getDescriptor().findValueByName(labels.getOrDefault(STATE + suffix, "NEW")))
-        .filter(_ -> generation.matches("[0-9]{1,18}"))
-        .map(state -> new HomeData(VolumeClaim.State.valueOf(state), labels.getOrDefault(IDENTITY + suffix, ""),
-            Long.parseLong(generation), labels.getOrDefault(MOVE + suffix, ""), labels.getOrDefault(OBSTACLE + suffix, "")));
-  }
-
-  void addTo(Annotations.Builder labels) {
-    if (!equals(NEW)) {
-      addTo(labels, "");
+  public static Optional<HomeData> of(Map<String, String> labels) {
+    String generation = labels.getOrDefault(GENERATION, "0");
+    EnumValueDescriptor state = VolumeClaim.State.getDescriptor().findValueByName(labels.getOrDefault(STATE, "NEW"));
+    if (state == null || !DIGITS.matcher(generation).matches()) {
+      return Optional.empty();
     }
+    return Optional.of(new HomeData(VolumeClaim.State.valueOf(state), labels.getOrDefault(IDENTITY, ""),
+        Long.parseLong(generation), labels.getOrDefault(MOVE, ""), labels.getOrDefault(OBSTACLE, "")));
   }
 
-  private void addTo(Annotations.Builder labels, String suffix) {
-    labels.putLabels(STATE + suffix, state.name()).putLabels(IDENTITY + suffix, identity)
-        .putLabels(GENERATION + suffix, Long.toString(generation)).putLabels(MOVE + suffix, moveId)
-        .putLabels(OBSTACLE + suffix, obstacle);
-  }
-
-  /** The home of a sticky slot has these labels for each volume that has no home of its own. By the volume's name. */
-  public static Map<String, HomeData> ofSlot(Resource home) {
-    Map<String, String> labels = home.getAnnotations().getLabelsMap();
-    Map<String, HomeData> volumes = new TreeMap<>();
-    labels.keySet().stream().filter(key -> key.startsWith(STATE + ".")).map(key -> key.substring(STATE.length()))
-        .forEach(suffix -> of(labels, suffix).ifPresent(data -> volumes.put(suffix.substring(1), data)));
-    return volumes;
-  }
-
-  /** The labels without a suffix stand for volumes that have none of their own. */
-  public static HomeData ofSlot(Resource home, String volume) {
-    return Optional.ofNullable(ofSlot(home).get(volume)).or(() -> of(home.getAnnotations().getLabelsMap())).orElse(NEW);
-  }
-
-  /** The home of a sticky slot in a restored swarm. */
-  public static Resource unverifiedSlot(Resource home) {
-    Resource.Builder changed = home.toBuilder();
-    Map<String, HomeData> volumes = ofSlot(home);
-    volumes.forEach((name, data) -> data.unverified().addTo(changed.getAnnotationsBuilder(), "." + name));
-    if (volumes.isEmpty()) {
-      NEW.unverified().addTo(changed.getAnnotationsBuilder());
-    }
-    return changed.build();
-  }
-
-  /** Adds this to the home of a sticky slot. */
-  public Resource inSlot(Resource home, String volume) {
-    Resource.Builder changed = home.toBuilder();
-    addTo(changed.getAnnotationsBuilder(), "." + volume);
-    return changed.build();
+  /** Defaults are empty. */
+  public Map<String, String> labels() {
+    return Map.of(STATE, state == VolumeClaim.State.NEW ? "" : state.name(), IDENTITY, identity,
+        GENERATION, generation == 0 ? "" : Long.toString(generation), MOVE, moveId, OBSTACLE, obstacle);
   }
 
   /** Leaves the volume and its node for the caller to set. */
@@ -91,7 +51,7 @@ public record HomeData(VolumeClaim.State state, String identity, long generation
     return new HomeData(VolumeClaim.State.NEW, "", generation, "", "");
   }
 
-  HomeData unverified() {
+  public HomeData unverified() {
     return new HomeData(VolumeClaim.State.UNVERIFIED, identity, generation, "", "");
   }
 
@@ -104,8 +64,8 @@ public record HomeData(VolumeClaim.State state, String identity, long generation
     return new HomeData(state, identity, generation, moveId, reason);
   }
 
-  public HomeData carriedBy(String taskId) {
-    return moveId.isEmpty() ? new HomeData(state, identity, generation, taskId, obstacle) : this;
+  HomeData copiedBy(String attempt) {
+    return moveId.isEmpty() ? new HomeData(state, identity, generation, attempt, obstacle) : this;
   }
 
   public HomeData movedTo(Node node) {

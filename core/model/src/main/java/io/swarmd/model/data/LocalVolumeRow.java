@@ -12,6 +12,9 @@ public record LocalVolumeRow(LocalVolume volume, VolumeCopy copy) {
 
   /** Returns a row for each node that has the volume. The home comes first, also if its node reports no volume. */
   public static List<LocalVolumeRow> of(LocalVolume volume) {
+    if (VolumeNames.local(volume.getName()).isEmpty()) {
+      return List.of();
+    }
     List<LocalVolumeRow> rows = new ArrayList<>(volume.getCopiesList().stream().map(copy -> new LocalVolumeRow(volume, copy))
         .sorted(Comparator.comparing(LocalVolumeRow::isAwayFromHome)).toList());
     if (rows.stream().allMatch(LocalVolumeRow::isAwayFromHome)) {
@@ -46,9 +49,8 @@ public record LocalVolumeRow(LocalVolume volume, VolumeCopy copy) {
     if (isAwayFromHome() && copy.hasStamp() && !isIntactOnHome(volume)) {
       return "may be the latest copy (generation " + copy.getStamp().getGeneration() + ")";
     }
-    if (volume.getProblem().isEmpty() && volume.getCopiesList().stream().anyMatch(any -> !any.getSlot().isEmpty())) {
-      return (copy.getSlot().isEmpty() ? "of no sticky slot" : "kept by sticky slot " + copy.getSlot())
-          + (volume.getBackup().isEmpty() ? "" : "; " + volume.getBackup());
+    if (!volume.getHasHome() && !copy.getSlot().isEmpty()) {
+      return "anonymous volume of " + copy.getSlot() + (copy.getInUse() ? "" : ", kept for a week");
     }
     if (isAwayFromHome() && VolumeNames.isDirectory(volume.getName())) {
       return "other files at this path; its home is " + volume.getNodeName();

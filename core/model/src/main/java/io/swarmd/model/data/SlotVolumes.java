@@ -5,10 +5,9 @@ import io.swarmd.api.Mount;
 import io.swarmd.api.Task;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.zip.CRC32;
 
-/** The volumes of sticky slots. Pure. */
+/** Names the volumes that belong to one slot. Pure. */
 public final class SlotVolumes {
 
   /** An Engine uses the name of a volume as that of a directory. */
@@ -16,31 +15,16 @@ public final class SlotVolumes {
 
   private SlotVolumes() {}
 
-  /**
-   * Gives names to the volumes of a sticky task that have none, so that the next task of the slot gets the same ones. Returns the
-   * same instance if there are none.
-   */
-  public static Task named(Task task) {
-    List<Mount> mounts = task.getSpec().getContainer().getMountsList();
-    if (mounts.isEmpty() || Sticky.of(task.getServiceAnnotations()) == Sticky.OFF
-        || mounts.stream().noneMatch(SlotVolumes::isAnonymous)) {
-      return task;
-    }
-    Task.Builder named = task.toBuilder();
-    named.getSpecBuilder().getContainerBuilder().clearMounts().addAllMounts(mounts.stream()
-        .map(mount -> isAnonymous(mount) ? mount.toBuilder().setSource(name(task, mount.getTarget())).build() : mount).toList());
-    return named.build();
-  }
-
   public static boolean isAnonymous(Mount mount) {
     return mount.getType() == Mount.Type.VOLUME && mount.getSource().isEmpty();
   }
 
   /**
-   * Such as {@code db.2.var-lib-data.5d41402a}. The hash distinguishes targets that look alike here, and successive services with
-   * the same name. Users' data is found by these names: they must never change.
+   * For a mount without a source in a sticky slot, such as {@code db.2.var-lib-data.5d41402a}. The hash distinguishes targets
+   * that look alike here, and successive services with the same name. Users' data is found by these names: they must never
+   * change.
    */
-  private static String name(Task task, String target) {
+  public static String name(Task task, String target) {
     String path = plainPath(target);
     return String.join(".", part(task.getServiceAnnotations().getName()), Long.toUnsignedString(task.getSlot()), part(path),
         hash(task.getServiceId() + path));
@@ -69,15 +53,6 @@ public final class SlotVolumes {
   private static String part(String text) {
     String plain = text.replaceAll("[^a-zA-Z0-9_]+", "-").replaceAll("^[-_]+", "");
     return plain.substring(0, Math.min(plain.length(), MAX_PART_LENGTH));
-  }
-
-  /** Whether a task that has a node to copy from copies the mount at this position. */
-  public static boolean copies(Task named, int position) {
-    Mount mount = named.getSpec().getContainer().getMounts(position);
-    if (named.getCopyMountsCount() == 0) {
-      return moves(mount);
-    }
-    return named.getCopyMountsList().contains(position) && (moves(mount) || VolumeNames.hostPath(mount).isPresent());
   }
 
   /** Whether a mount of a task, as its node gets it, is a volume on the node's own disk. */

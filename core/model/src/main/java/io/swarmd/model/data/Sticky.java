@@ -7,7 +7,6 @@ import io.swarmd.api.NodeDescription;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
-import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateConfig.UpdateOrder;
 import io.swarmd.model.expansion.TaskTemplates;
 import io.swarmd.model.node.NetworkCarrier;
@@ -15,7 +14,6 @@ import io.swarmd.model.rollout.RolloutPolicy;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceOption;
-import io.swarmd.model.task.TaskStates;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -80,16 +78,6 @@ public enum Sticky {
     Map<String, String> labels = node.getDescription().getEngine().getLabelsMap();
     return "docker".equals(labels.get(NetworkCarrier.EXECUTOR_LABEL)) ? "true".equals(labels.get(COPIES_LABEL))
         : NetworkCarrier.of(node) != NetworkCarrier.DOCKER_ENGINE;
-  }
-
-  /**
-   * The task as its node gets it. While it has a node to copy from, its desired state is READY at most. The leader clears that
-   * field in the write that makes the task's node the home of the slot, and only then the node sees RUNNING. The stored desired
-   * state may be RUNNING all the time.
-   */
-  public static Task forNode(Task task) {
-    return !task.getCopyFromNodeId().isEmpty() && task.getDesiredState() == TaskStates.goal(task)
-        ? task.toBuilder().setDesiredState(TaskState.READY).build() : task;
   }
 
   /** Returns why the label is invalid in this spec, as a message for users. */

@@ -4,6 +4,7 @@ import io.swarmd.api.Annotations;
 import io.swarmd.api.Driver;
 import io.swarmd.api.Mount;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.Stack;
@@ -22,8 +23,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The names by which mounts find their homes (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.8). A volume has
- * its own. A directory has {@code STACK:PATH}, so that it binds no other stack that mounts the same path. Pure.
+ * The names by which mounts find their homes (docs/reference/orchestration/homes.md). A volume has its own. A directory has
+ * {@code STACK:PATH}, so that it binds no other stack that mounts the same path. Either may belong to one {@link Replica}. Pure.
  */
 public final class VolumeNames {
 
@@ -36,7 +37,7 @@ public final class VolumeNames {
 
   private static final Pattern SLOT = Pattern.compile("\\{\\{ *\\.Task\\.Slot *}}");
   private static final Pattern SERVICE = Pattern.compile("\\{\\{ *\\.Service\\.Name *}}");
-  private static final Pattern VALID = Pattern.compile("[a-zA-Z0-9][\\w.-]{0,254}(:/\\P{Cc}{0,1024})?");
+  private static final Pattern VALID = Pattern.compile("([a-zA-Z0-9][\\w.-]{0,254})?(:/\\P{Cc}{0,1024})?");
   /** Further slots get no homes. */
   private static final int MAX_SLOTS = 1000;
 
@@ -44,27 +45,42 @@ public final class VolumeNames {
 
   /** Whether a home may have this name. */
   public static boolean isValid(String name) {
-    return VALID.matcher(name).matches();
+    return !name.isEmpty() && VALID.matcher(local(name)).matches();
   }
 
   public static boolean isDirectory(String name) {
     return name.contains(":");
   }
 
-  /** The path of a directory; else the name itself. */
-  public static String source(String name) {
-    return name.substring(name.indexOf(':') + 1);
+  /** The name without its replica. */
+  public static String local(String name) {
+    return Replica.in(name).isPresent() ? name.substring(name.indexOf('@') + 1) : name;
   }
 
-  /** Such as "volume shop_db" or "folder /srv/shop/data". */
+  /** The name of the home that makes this claim. */
+  public static String of(VolumeClaim claim) {
+    return (claim.getSlot().isEmpty() ? "" : claim.getSlot() + "@") + claim.getName();
+  }
+
+  /** The path of a directory, or the name of a volume. */
+  public static String source(String name) {
+    return local(name).substring(local(name).indexOf(':') + 1);
+  }
+
+  /** Such as "volume shop_db", "directory /srv/shop/data" or "volume data of db.2". */
   public static String describe(String name) {
-    return (isDirectory(name) ? "directory " : "volume ") + source(name);
+    String owner = Replica.in(name).map(replica -> " of " + replica).orElse("");
+    return local(name).isEmpty() ? "the place" + owner : (isDirectory(name) ? "directory " : "volume ") + source(name) + owner;
   }
 
   /** The annotations that determine the owning team. */
   public static Annotations owner(String name) {
-    return (isDirectory(name) ? Annotations.newBuilder().putLabels(Stack.LABEL, name.substring(0, name.indexOf(':')))
-        : Annotations.newBuilder().setName(name)).build();
+    String local = local(name);
+    if (isDirectory(local)) {
+      return Annotations.newBuilder().putLabels(Stack.LABEL, local.substring(0, local.indexOf(':'))).build();
+    }
+    boolean hasOwnName = !local.isEmpty() && !AnonymousVolume.isName(local);
+    return Annotations.newBuilder().setName(hasOwnName ? local : Replica.in(name).map(Replica::service).orElse(name)).build();
   }
 
   /** Whether a volume with this driver is on the disk of its node. */
@@ -97,7 +113,7 @@ public final class VolumeNames {
   public static Optional<String> mounted(Mount mount, Annotations service, long slot) {
     String name = switch (mount.getType()) {
       case VOLUME -> mount.getSource();
-      case BIND -> Stack.of(service).isEmpty() ? "" : Stack.of(service) + ":" + mount.getSource();
+      case BIND -> Stack.of(service) + ":" + mount.getSource();
       default -> "";
     };
     if (name.contains("{{")) {
@@ -120,15 +136,16 @@ public final class VolumeNames {
     return SLOT.matcher(mount.getSource()).find();
   }
 
-  /**
-   * Whether a home applies to this mount. Global services have a volume on each node, as do several sticky slots that write to
-   * one name.
-   */
+  /** Whether a home may apply to this mount. Global services have a volume on each node. */
   public static boolean followsHome(Mount mount, ServiceSpec service) {
     Driver driver = mount.getVolumeOptions().getDriverConfig();
     return (mount.getType() == Mount.Type.VOLUME || mount.getType() == Mount.Type.BIND) && !hasOptedOut(mount, service)
-        && isLocal(driver.getName(), driver.getOptionsMap()) && !ServiceMode.of(service).everyNode()
-        && !(Sticky.isOn(service) && Sticky.hasSeveralSlots(service) && !mount.getReadonly() && !isPerSlot(mount));
+        && isLocal(driver.getName(), driver.getOptionsMap()) && !ServiceMode.of(service).everyNode();
+  }
+
+  /** Whether several sticky replicas write to one name. Each then has a home of its own. */
+  public static boolean isPerReplica(Mount mount, ServiceSpec service) {
+    return Sticky.isOn(service) && Sticky.hasSeveralSlots(service) && !mount.getReadonly() && !isPerSlot(mount);
   }
 
   public static boolean hasOptedOut(Mount mount) {

@@ -31,7 +31,6 @@ import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.data.Home;
-import io.swarmd.model.data.SlotHome;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.image.PruneRecord;
 import io.swarmd.model.problem.Webhook;
@@ -73,8 +72,6 @@ public record InternalRecord(String key, Class<? extends Message> type, Optional
           "the history of a service: 'swarmctl service rm' removes it with the service"),
       resource(ExecRuns.EXTENSION, payload(ScheduledCommands.getDefaultInstance()), Visibility.OWNERS,
           "the state of scheduled commands: change their labels with 'swarmctl service update'"),
-      resource(SlotHome.EXTENSION, stored -> SlotHome.of(stored).isPresent(), Visibility.OWNERS,
-          "the home of a slot: use 'swarmctl service home' or 'swarmctl service forget'"),
       resource(Home.EXTENSION, stored -> Home.of(stored).isPresent(), Visibility.OWNERS,
           "the home of a volume: use 'swarmctl volume home' or 'swarmctl volume forget'"),
       resource(VolumeBackup.EXTENSION, stored -> VolumeBackup.of(stored).isPresent(), Visibility.OWNERS,

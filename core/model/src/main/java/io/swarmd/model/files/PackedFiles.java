@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import io.swarmd.api.Annotations;
+import io.swarmd.api.Mount;
+import io.swarmd.api.TaskSpec;
 import io.swarmd.api.v1.PackedFile;
 import io.swarmd.api.v1.PackedFolder;
 import io.swarmd.model.text.CommaSeparated;
@@ -18,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -42,6 +45,14 @@ public final class PackedFiles {
 
   public static List<String> targets(Annotations service) {
     return CommaSeparated.parse(service.getLabelsOrDefault(LABEL, ""));
+  }
+
+  /** The volume or writable directory at the target of a packed config or secret, which gets its files. */
+  public static Optional<Mount> filledMount(String target, Annotations service, TaskSpec task) {
+    return !targets(service).contains(target) ? Optional.empty() : task.getContainer().getMountsList().stream()
+        .filter(mount -> mount.getTarget().equals(target) && !mount.getSource().isEmpty())
+        .filter(mount -> mount.getType() == Mount.Type.VOLUME || (mount.getType() == Mount.Type.BIND && !mount.getReadonly()))
+        .findFirst();
   }
 
   public static ByteString pack(PackedFile file) {

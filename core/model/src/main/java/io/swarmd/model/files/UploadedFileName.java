@@ -25,7 +25,7 @@ public final class UploadedFileName {
    * Returns the name for a file. It does not depend on the content, which a secret must not give away.
    *
    * @param path below the project's directory
-   * @param fillsVolume whether it is the first content of a volume, which later deploys leave as it is
+   * @param fillsVolume whether its files are sent into a writable directory, and not mounted
    */
   public static String of(String stack, String path, boolean fillsVolume) {
     String readable = path.replaceAll("[^a-zA-Z0-9_.-]", "-");

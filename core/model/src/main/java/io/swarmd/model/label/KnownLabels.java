@@ -143,7 +143,8 @@ public final class KnownLabels {
       schedule(Schedule.LATE, "`1h`", "how late a missed run may start"),
       service(TimeLimit.LABEL, "`10m`", "fails a job's run that [takes longer](../services/schedules.md#timeouts)")
           .members(FREE).validatedBy(TimeLimit::validate),
-      service(Sticky.LABEL, "`true`, `move`, `false`", "keeps each slot [with its data](../services/sticky.md)")
+      service(Sticky.LABEL, "`true`, `move`, `false`",
+          "keeps each slot [with its data](../services/local-volumes.md#sticky-replicas)")
           .members(CHECKED).unversioned().validatedBy(Sticky::validate),
       service(NodeLoss.LABEL, "`replace`, `wait`, `at-most-one`",
           "what happens to its tasks when [their node is lost](../operate/outages.md#lost-nodes)")

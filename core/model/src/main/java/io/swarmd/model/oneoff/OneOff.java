@@ -15,8 +15,6 @@ import io.swarmd.api.TaskSpec;
 import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.container.SharedNamespace;
 import io.swarmd.model.data.PlacementGroup;
-import io.swarmd.model.data.SlotVolumes;
-import io.swarmd.model.data.Sticky;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.expansion.SecretVariables;
 import io.swarmd.model.expansion.TaskTemplates;
@@ -113,10 +111,9 @@ public final class OneOff {
         .setServiceId(service.getId()).setServiceAnnotations(origin.getAnnotations()).setSpec(origin.getTask());
     NodeDescription.Builder node = NodeDescription.newBuilder().setHostname("{{.Node.Hostname}}");
     node.getPlatformBuilder().setArchitecture("{{.Node.Platform.Architecture}}").setOs("{{.Node.Platform.OS}}");
-    Task named = Sticky.isOn(origin) ? SlotVolumes.named(task.build()) : task.build();
     // The expansion of another variable may be text that looks like a template, and the node expands once more.
     List<String> variables = origin.getTask().getContainer().getEnvList();
-    TaskSpec.Builder spec = TaskTemplates.expand(named, node.build()).getSpec().toBuilder();
+    TaskSpec.Builder spec = TaskTemplates.expand(task.build(), node.build()).getSpec().toBuilder();
     for (int at = 0; at < variables.size(); at++) {
       if (!variables.get(at).contains(".Service.") && !variables.get(at).contains(".Task.Slot")) {
         spec.getContainerBuilder().setEnv(at, variables.get(at));

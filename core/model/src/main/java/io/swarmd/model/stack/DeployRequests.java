@@ -16,7 +16,6 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** Reads the request of a deploy. Pure. */
@@ -48,12 +47,10 @@ public final class DeployRequests {
     return request.getApply().getPrune() ? orphans(request, stored) : List.of();
   }
 
-  /** All objects but the services and the used seeds. */
+  /** All objects but the services. */
   public static TestDeploymentRequest.Builder objects(DeployStackRequest request) {
-    Predicate<Annotations> isWritten = object -> !request.getUsedSeedsList().contains(object.getName());
     return TestDeploymentRequest.newBuilder().addAllNetworks(request.getNetworksList()).addAllVolumes(request.getVolumesList())
-        .addAllSecrets(request.getSecretsList().stream().filter(spec -> isWritten.test(spec.getAnnotations())).toList())
-        .addAllConfigs(request.getConfigsList().stream().filter(spec -> isWritten.test(spec.getAnnotations())).toList());
+        .addAllSecrets(request.getSecretsList()).addAllConfigs(request.getConfigsList());
   }
 
   /** Gives an image that is not built yet a name, so that the service can be checked. */

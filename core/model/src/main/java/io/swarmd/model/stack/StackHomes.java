@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * The homes that one deploy gives to local volumes and data directories, with the texts for its user
- * (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.10). Pure.
+ * (docs/reference/orchestration/homes.md, 24.6). Pure.
  *
  * @param services with all their mounts
  */
@@ -39,7 +39,7 @@ public record StackHomes(DeployStackRequest request, List<ServiceSpec> services,
     return new StackHomes(request, services, planner.apply(PlanHomesRequest.newBuilder().setStack(request.getApply().getStack())
         .addAllServices(services).addAllNames(names).setHostDirectories(true)
         .addAllOrphans(request.getApply().getPrune() ? List.of() : DeployRequests.orphans(request, stored))
-        .setKeepData(request.getKeepData()).setOnManager(request.getOnManager()).build()));
+        .setOnManager(request.getOnManager()).build()));
   }
 
   private static Stream<Mount> mounts(ServiceSpec spec) {

@@ -38,7 +38,7 @@ public enum NextStep {
   CHECK_PLUGIN("check the CSI plugin %s"),
   RESTORE_ELSEWHERE("bring node %s back, or restore a backup on another node"),
   RESTORE_BACKUP("if %s is lost, restore the backup of %s: swarmctl volume restore %s --target %s --node NODE"),
-  PIN_DATA("keep its tasks with it: swarmctl volume home %s %s"),
+  CHOOSE_DATA("compare the copies in swarmctl volume ls --local, then choose one: swarmctl volume home %s %s"),
   FIND_COPIES("find its copies and backups: swarmctl volume ls"),
   RETEST_BACKUP("check the data and create a new backup, then: swarmctl backup test %s"),
   RETRY_BACKUP("fix the cause, then: swarmctl volume backup %s"),

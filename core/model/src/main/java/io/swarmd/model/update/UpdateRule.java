@@ -1,10 +1,12 @@
 package io.swarmd.model.update;
 
 import io.swarmd.api.Service;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateConfig;
 import io.swarmd.api.UpdateConfig.FailureAction;
 import io.swarmd.api.UpdateConfig.UpdateOrder;
 import io.swarmd.api.UpdateStatus;
+import io.swarmd.model.data.Database;
 import io.swarmd.model.data.Sticky;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
@@ -36,7 +38,7 @@ public record UpdateRule(int parallelism, Duration delay, FailureAction failureA
   private static UpdateRule configured(Service service) {
     UpdateRule rule = asWritten(service);
     // A rollback may bring start-first back to a service that has become sticky.
-    return rule.order == UpdateOrder.START_FIRST && Sticky.isOn(service.getSpec()) ? new UpdateRule(
+    return rule.order == UpdateOrder.START_FIRST && mustStopFirst(service.getSpec()) ? new UpdateRule(
         rule.parallelism, rule.delay, rule.failureAction, rule.monitor, rule.maxFailureRatio, UpdateOrder.STOP_FIRST) : rule;
   }
 
@@ -65,5 +67,10 @@ public record UpdateRule(int parallelism, Duration delay, FailureAction failureA
       return Duration.ZERO;
     }
     return delay.compareTo(monitor) >= 0 ? delay.plusSeconds(1) : monitor;
+  }
+
+  /** The next task of a slot gets the same files. */
+  private static boolean mustStopFirst(ServiceSpec spec) {
+    return Sticky.isOn(spec) || new Database(spec).hasAnonymousData();
   }
 }

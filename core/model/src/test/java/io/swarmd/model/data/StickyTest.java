@@ -100,12 +100,16 @@ class StickyTest {
   }
 
   @Test
-  void storesTheNodeOfSlot() {
-    SlotHome home = SlotHome.on(Node.newBuilder().setId("n1").build(), "db", 2);
-    Optional<Resource> stored = Optional.of(home.resource(Optional.empty()));
-    assertThat(SlotHome.of(stored.get())).contains(home);
-    assertThat(SlotHome.nodeWithData(stored)).contains("n1");
-    assertThat(SlotHome.nodeWithData(Optional.of(home.forgotten().resource(stored)))).isEmpty();
-    assertThat(SlotHome.of(stored.get().toBuilder().setId("made-by-a-user").build())).isEmpty();
+  void homeOfAReplicaIsNamedAfterIt() {
+    Replica replica = new Replica("db", 2);
+    Home home = Home.undecided(replica.home("shop:/srv/a@b")).on("n1", "w1");
+    Resource stored = home.resource(Optional.empty());
+
+    assertThat(Home.of(stored)).contains(home);
+    assertThat(Replica.in(home.name())).contains(replica);
+    assertThat(home.localName()).isEqualTo("shop:/srv/a@b");
+    assertThat(Replica.in(home.localName())).isEmpty();
+    assertThat(home.forgotten(stored).isForgotten()).isTrue();
+    assertThat(Home.of(stored.toBuilder().setId("made-by-a-user").build())).isEmpty();
   }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class VolumeChecksTest {
 
-  private static final HomeData HOME = HomeData.confirmed("data", 2).carriedBy("known");
+  private static final HomeData HOME = HomeData.confirmed("data", 2).copiedBy("known");
 
   private static Optional<String> problem(HomeData home, Optional<VolumeCopy> copy) {
     return VolumeChecks.problem(home.claim().setName("db").setNodeName("a").build(), copy);

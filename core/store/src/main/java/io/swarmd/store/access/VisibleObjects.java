@@ -20,7 +20,6 @@ import io.swarmd.api.v1.Team;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.data.Home;
-import io.swarmd.model.data.SlotHome;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.feature.InternalRecord;
 import io.swarmd.model.history.ServiceHistory;
@@ -85,8 +84,7 @@ public final class VisibleObjects implements StoreView {
 
   /** The service that managers keep the resource for. Callers cannot choose ids, so they cannot forge such a resource. */
   private static Optional<String> serviceId(Resource resource) {
-    return isHistory(resource) ? Optional.of(resource.getId())
-        : ExecRuns.serviceId(resource).or(() -> SlotHome.of(resource).map(SlotHome::serviceId));
+    return isHistory(resource) ? Optional.of(resource.getId()) : ExecRuns.serviceId(resource);
   }
 
   public static boolean isHistory(Resource resource) {

@@ -18,7 +18,7 @@ public final class VolumeRuns {
 
   /** The states of its volumes, and of the directories that contain one of its own or are within it. */
   public static Stream<VolumeBackupState> of(Task task, StoreView view) {
-    return Homes.mountedBy(task).stream().flatMap(name -> candidates(name, view)
+    return Homes.namesOf(task, view).stream().flatMap(name -> candidates(name, view)
         .flatMap(resource -> VolumeBackup.of(resource).stream()).filter(state -> affects(state.getVolume(), name)));
   }
 

@@ -7,11 +7,9 @@ import io.swarmd.api.RestartPolicy.RestartCondition;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
-import io.swarmd.model.data.DataHome;
 import io.swarmd.model.data.Home;
 import io.swarmd.model.data.HostPaths;
 import io.swarmd.model.data.PlacementGroup;
-import io.swarmd.model.data.SlotHome;
 import io.swarmd.model.data.Sticky;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.node.NodeFitness;
@@ -58,18 +56,16 @@ public final class GroupNodes {
   }
 
   /** The home that pins the group. */
-  public Optional<DataHome> home() {
+  public Optional<Home> home() {
     return members.stream().flatMap(this::homes).filter(home -> !home.isForgotten()).findFirst();
   }
 
-  private Stream<DataHome> homes(Service member) {
-    return Stream.concat(VolumeNames.of(member.getSpec()).stream().flatMap(name -> Homes.named(name, view).stream()),
-        SlotHome.of(view.byIdPrefix(Table.RESOURCE, SlotHome.prefix(member.getId()))).stream());
+  private Stream<Home> homes(Service member) {
+    return Homes.usesOf(member, view).stream().map(Homes.Use::home);
   }
 
-  private String nodeAfterMove(DataHome home) {
-    return home instanceof Home volume && !volume.movesTo().isEmpty() && NodeFitness.losesTasks(node(home.nodeId()))
-        ? volume.movesTo() : home.nodeId();
+  private String nodeAfterMove(Home home) {
+    return !home.movesTo().isEmpty() && NodeFitness.losesTasks(node(home.nodeId())) ? home.movesTo() : home.nodeId();
   }
 
   /** The newest task shows the latest decision. An older one may have returned with a lost node. */
@@ -114,7 +110,7 @@ public final class GroupNodes {
     return !task.hasJobIteration() && RestartRule.of(task.getSpec()).condition() != RestartCondition.NONE;
   }
 
-  /** Includes data without a home, as stacks of earlier releases have it. */
+  /** Includes data without a home, such as that of several replicas. */
   private boolean hasLocalData(Task task) {
     ServiceSpec spec = serviceOf(task).getSpec();
     return Sticky.isOn(spec) || !Homes.of(task, view).isEmpty() || task.getSpec().getContainer().getMountsList().stream()
@@ -151,7 +147,7 @@ public final class GroupNodes {
 
   /** Whether a node or a home has changed, which may concern any group. */
   public static boolean mayMoveAny(Change<?> change) {
-    return change.object() instanceof Node || (change.object() instanceof Resource resource
-        && (resource.getKind().equals(Home.KIND) || resource.getKind().equals(SlotHome.KIND)));
+    return change.object() instanceof Node
+        || (change.object() instanceof Resource resource && resource.getKind().equals(Home.KIND));
   }
 }

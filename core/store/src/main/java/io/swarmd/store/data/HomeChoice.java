@@ -58,7 +58,7 @@ public final class HomeChoice {
     return view.find(Index.TASK_BY_NODE, node.getId()).stream().filter(TaskStates::onAgent);
   }
 
-  private boolean hasRoom(Node node, List<ServiceSpec> users) {
+  boolean hasRoom(Node node, List<ServiceSpec> users) {
     Available left = Available.of(node);
     for (Task task : tasks(node).toList()) {
       left = left.minus(Available.reservedBy(task.getSpec()), task.getAssignedGenericResourcesList());

@@ -11,16 +11,17 @@ import io.swarmd.model.data.Sticky;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.data.VolumeWriter;
 import io.swarmd.model.node.NodeFitness;
+import io.swarmd.model.node.NodeName;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.TaskStates;
-import io.swarmd.model.task.TaskTime;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,10 +30,14 @@ public final class MountedVolumes {
 
   private MountedVolumes() {}
 
-  /** The services that a home of this volume or directory applies to, by name. */
+  /** The services that the home of this volume or directory applies to, or would if it had one, by name. */
   public static List<Service> users(String name, StoreView view) {
+    Optional<Home> home = Homes.named(name, view);
+    if (home.isPresent()) {
+      return Homes.usesOf(home.get(), view).stream().map(Homes.Use::service).distinct().toList();
+    }
     return view.find(Index.SERVICE_BY_MOUNT, VolumeNames.source(name)).stream()
-        .filter(service -> VolumeNames.of(service.getSpec()).contains(name))
+        .filter(service -> Homes.namesOf(service, view).contains(name))
         .sorted(Comparator.comparing(Table.SERVICE::objectName)).toList();
   }
 
@@ -66,47 +71,33 @@ public final class MountedVolumes {
   }
 
   public static DrainPlan drainPlan(Node node, StoreView view) {
-    return new DrainPlan(node, pinnedOrMounted(node, view),
+    return new DrainPlan(node, Homes.on(node.getId(), view).stream().map(home -> describe(home, view)).toList(),
         user -> Sticky.of(view.get(Table.SERVICE, user.getServiceId()).orElseThrow().getSpec()));
   }
 
-  /** The volumes and directories whose data would be lost with the node. */
-  public static List<LocalVolume> dataOn(Node node, StoreView view) {
-    return pinnedOrMounted(node, view).stream()
-        .filter(volume -> volume.getHasHome() ? volume.getNodeId().equals(node.getId()) : isWritten(volume.getName(), view))
-        .toList();
+  /** The names of the volumes and directories whose data would be lost with the node. */
+  public static List<String> dataOn(Node node, StoreView view) {
+    Stream<String> ofEachNode = view.find(Index.TASK_BY_NODE, node.getId()).stream()
+        .filter(task -> TaskStates.wanted(task) && TaskStates.onAgent(task)).flatMap(task -> writtenWithoutHome(task, view));
+    return Stream.concat(Homes.on(node.getId(), view).stream().filter(Home::hasFiles).map(Home::name), ofEachNode).distinct()
+        .sorted().toList();
   }
 
-  private static List<LocalVolume> pinnedOrMounted(Node node, StoreView view) {
-    List<Task> tasks = view.find(Index.TASK_BY_NODE, node.getId()).stream()
-        .filter(task -> !Homes.mountedBy(task).isEmpty() && isLatest(task, view)).toList();
-    Stream<String> pinned = view.find(Index.HOME_BY_NODE, node.getId()).stream()
-        .flatMap(resource -> Home.of(resource).stream()).map(Home::name);
-    Stream<String> mounted =
-        tasks.stream().flatMap(task -> Homes.mountedBy(task).stream())
-            .filter(name -> !VolumeNames.isDirectory(name) || isWritten(name, view));
-    Set<String> servicesHere = tasks.stream().map(Task::getServiceId).collect(Collectors.toSet());
-    return Stream.concat(pinned, mounted).distinct().sorted().map(name -> describe(name, node, servicesHere, view)).toList();
+  private static Stream<String> writtenWithoutHome(Task task, StoreView view) {
+    return task.getSpec().getContainer().getMountsList().stream()
+        .filter(mount -> VolumeNames.holdsData(mount, Homes.specOf(task, view)) && Homes.of(task, mount, view).isEmpty())
+        .flatMap(mount -> VolumeNames.mounted(mount, task.getServiceAnnotations(), task.getSlot()).stream());
   }
 
-  private static boolean isWritten(String name, StoreView view) {
-    return users(name, view).stream().map(Service::getSpec).anyMatch(spec -> VolumeWriter.mounts(spec).stream()
-        .anyMatch(mount -> VolumeNames.holdsData(mount, spec) && VolumeNames.mounted(mount, spec).contains(name)));
-  }
-
-  /** A stopped service has its data where its last task ran. */
-  private static boolean isLatest(Task task, StoreView view) {
-    return (TaskStates.wanted(task) && TaskStates.onAgent(task))
-        || view.find(Index.TASK_BY_SLOT, Index.slotKey(task.getServiceId(), task.getSlot(), "")).stream()
-            .filter(TaskStates::mayHaveOutput).max(TaskTime.FIRST_MADE_FIRST).filter(task::equals).isPresent();
-  }
-
-  private static LocalVolume describe(String name, Node node, Set<String> servicesHere, StoreView view) {
-    LocalVolume.Builder volume = LocalVolume.newBuilder().setName(name);
-    Homes.named(name, view).ifPresent(home -> volume.setHasHome(true).setNodeId(home.nodeId()));
-    users(name, view).forEach(service -> volume.addUsersBuilder().setServiceId(service.getId())
-        .setServiceName(Table.SERVICE.objectName(service))
-        .addAllNodeIds(servicesHere.contains(service.getId()) ? List.of(node.getId()) : List.of()));
+  /** A home with its users, and without its state. */
+  public static LocalVolume describe(Home home, StoreView view) {
+    LocalVolume.Builder volume = LocalVolume.newBuilder().setName(home.name()).setHasHome(true).setNodeId(home.nodeId())
+        .setNodeName(NodeName.of(view.get(Table.NODE, home.nodeId()), home.nodeName())).setProjectPath(home.projectPath())
+        .setTarget(home.target());
+    Map<Service, List<Homes.Use>> users = Homes.usesOf(home, view).stream()
+        .collect(Collectors.groupingBy(Homes.Use::service, LinkedHashMap::new, Collectors.toList()));
+    users.forEach((service, uses) -> volume.addUsersBuilder().setServiceId(service.getId())
+        .setServiceName(Table.SERVICE.objectName(service)).addAllSlots(uses.stream().map(Homes.Use::slot).distinct().toList()));
     return volume.build();
   }
 }

@@ -1,7 +1,6 @@
 package io.swarmd.orchestrator.data;
 
 import io.swarmd.api.Task;
-import io.swarmd.model.data.SlotHome;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.orchestrator.replicated.ReplicaSlot;
@@ -9,7 +8,6 @@ import io.swarmd.orchestrator.replicated.ReplicatedPlan;
 import io.swarmd.orchestrator.slot.Slots;
 import io.swarmd.store.Change;
 import io.swarmd.store.StoreView;
-import io.swarmd.store.Table;
 import io.swarmd.store.data.Homes;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,22 +21,20 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Decides which slots a sticky service has. A slot number identifies data, so it does not depend on task states. Pure. */
+/** Decides the slots of a service whose replicas have their own homes. A number identifies data, whatever its tasks do. Pure. */
 public final class StickyPlan {
 
   private StickyPlan() {}
 
-  public static List<SlotHome> homes(String serviceId, StoreView view) {
-    return SlotHome.of(view.byIdPrefix(Table.RESOURCE, SlotHome.prefix(serviceId)));
-  }
-
-  /** As {@link ReplicatedPlan#of}, by docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.2.3. */
+  /** As {@link ReplicatedPlan#of}, but keeps the slots in use, then those with data, then the lowest. */
   public static ReplicatedPlan of(long replicas, Collection<Task> tasks, UnaryOperator<List<Task>> updatable,
-      List<SlotHome> homes) {
+      List<Long> withData) {
     Map<Long, List<Task>> slots = tasks.stream().collect(Collectors.groupingBy(Task::getSlot, TreeMap::new, Collectors.toList()));
-    Stream<Long> inUse = slots.keySet().stream().filter(number -> !slots.get(number).stream().allMatch(TaskStates::leaving));
-    Set<Long> numbers = Stream.concat(Stream.concat(inUse, homes.stream().map(SlotHome::slot)),
-        LongStream.rangeClosed(1, replicas).boxed()).distinct().limit(replicas).collect(Collectors.toCollection(TreeSet::new));
+    Set<Long> numbers = new TreeSet<>();
+    addUpTo(replicas, numbers,
+        slots.keySet().stream().filter(number -> !slots.get(number).stream().allMatch(TaskStates::leaving)));
+    addUpTo(replicas, numbers, withData.stream());
+    addUpTo(replicas, numbers, LongStream.rangeClosed(1, replicas).boxed());
     List<Long> create = new ArrayList<>();
     List<ReplicaSlot> keep = new ArrayList<>();
     for (long number : numbers) {
@@ -55,14 +51,17 @@ public final class StickyPlan {
         .collect(Collectors.groupingBy(Task::getSlot, TreeMap::new, Collectors.toList())));
   }
 
+  private static void addUpTo(long replicas, Set<Long> numbers, Stream<Long> candidates) {
+    candidates.takeWhile(_ -> numbers.size() < replicas).forEach(numbers::add);
+  }
+
   /**
    * Whether the change leaves a slot with data without a task that should run. Other loops do not end such tasks, but ask them to
-   * stop (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.3.3).
+   * stop (docs/reference/orchestration/homes.md, 24.3.4).
    */
   public static boolean empties(Task task, Change<?> change, StoreView view) {
     return !TaskStates.wanted(task) && change instanceof Change.Updated<?> updated && updated.old() instanceof Task old
-        && TaskStates.wanted(old)
-        && (!task.getCopyFromNodeId().isEmpty() || Homes.keepsData(task, view))
+        && TaskStates.wanted(old) && Homes.keepsData(task, view)
         && Slots.tasks(Slot.of(task), view).stream().noneMatch(TaskStates::wanted);
   }
 }

@@ -12,6 +12,8 @@ import io.swarmd.backups.target.Targets;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.BackupPolicies;
 import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.data.Replica;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.release.Release;
 import io.swarmd.model.text.VisibleText;
@@ -78,9 +80,10 @@ public final class BackedUpVolumes {
 
   /** The labels of the most recently changed service. A team that may only mount the volume is ignored. */
   static Optional<VolumeBackupPlan> labeledPlan(String volume, StoreView view) {
-    return view.find(Index.SERVICE_BY_BACKUP, volume).stream().filter(service -> belongsToOwner(service, volume, view))
+    return view.find(Index.SERVICE_BY_BACKUP, VolumeNames.local(volume)).stream()
+        .filter(service -> belongsToOwner(service, volume, view) && Homes.namesOf(service, view).contains(volume))
         .max(Comparator.comparingLong((Service service) -> service.getSpecVersion().getIndex()).thenComparing(Service::getId))
-        .map(service -> BackupLabels.of(service.getSpec()).get(volume));
+        .map(service -> BackupLabels.of(service.getSpec()).get(VolumeNames.local(volume)));
   }
 
   /** Whether the service belongs to the admins or to the volume's team. */
@@ -135,8 +138,11 @@ public final class BackedUpVolumes {
     if (target.get().getReadOnly()) {
       return Optional.of("target " + target.get().getName() + " is read-only");
     }
-    return Homes.named(volume, view).isEmpty() ? Optional.of(noHome(volume))
-        : home(volume, view).flatMap(BackedUpVolumes::inability);
+    if (Homes.named(volume, view).isEmpty()) {
+      return Optional.of(noHome(volume));
+    }
+    return home(volume, view).flatMap(node -> Replica.in(volume).isPresent() && Release.isOutdated(node)
+        ? Optional.of("node " + Release.nameWithVersion(node) + " needs an upgrade of swarmd") : inability(node));
   }
 
   static String noHome(String volume) {

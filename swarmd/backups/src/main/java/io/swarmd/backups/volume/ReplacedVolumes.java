@@ -5,6 +5,7 @@ import io.swarmd.api.v1.ReplacedData;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.model.data.VolumeChecks;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.time.WireTime;
@@ -71,7 +72,8 @@ final class ReplacedVolumes {
   /** Whether to keep the data permanently: a user has made it a home, or has unpinned the home that replaced it. */
   private static boolean isReclaimed(ReplacedData data, String volume, StoreView view) {
     String home = Runs.claim(volume, view).getNodeId();
-    boolean isHome = data.getVolume().equals(volume) ? home.equals(data.getNodeId())
+    boolean isHome = data.getVolume().equals(volume)
+        ? Homes.on(data.getNodeId(), view).stream().anyMatch(other -> other.localName().equals(VolumeNames.local(volume)))
         : Homes.named(data.getVolume(), view).isPresent();
     return isHome || (home.isEmpty() && !data.getDisposable());
   }
@@ -102,7 +104,7 @@ final class ReplacedVolumes {
   }
 
   private void start(ReplacedData data, VolumeClaim home, boolean deleting, Instant now) {
-    Removal removal = new Removal(home, deleting, newCall.apply(home.getName()));
+    Removal removal = new Removal(home, deleting, newCall.apply(VolumeNames.of(home)));
     removals.put(data, removal);
     removal.call().start(now, () -> deleting ? nodes.remove(data.getNodeId(), data.getVolume()) : isSound(home));
   }

@@ -49,6 +49,12 @@ final class RestoreNode {
         throw Refusal.failedPrecondition("node " + NodeName.of(node) + " is " + (NodeFitness.paused(node) ? "paused" : "drained")
             + ", so the tasks of volume " + volume + " could not start there: activate it, or choose another node with --node");
       }
+      for (Home other : Homes.on(node.getId(), view)) {
+        if (other.localName().equals(VolumeNames.local(volume))) {
+          throw Refusal.failedPrecondition("node " + NodeName.of(node) + " has " + VolumeNames.describe(other.name())
+              + ": choose another node with --node");
+        }
+      }
       new VolumeUses(visible).constraintAgainst(volume, node).ifPresent(why -> {
         throw Refusal.failedPrecondition(why + ": change the constraint first, or choose another node with --node");
       });

@@ -37,7 +37,8 @@ public record RpcBackupNodes(NodeRpc rpc) implements BackupNodes {
 
   @Override
   public CompletableFuture<Boolean> remove(String nodeId, String volume) {
-    return new NodeVolumeCalls(rpc).query(List.of(nodeId), LocalVolumesCall.newBuilder().addNames(volume).setRemove(true).build())
+    return new NodeVolumeCalls(rpc).query(List.of(nodeId), LocalVolumesCall.newBuilder().addNames(VolumeNames.local(volume))
+            .setRemove(true).build())
         .thenApply(answers -> answers.get(nodeId).getError().isEmpty());
   }
 }

@@ -262,7 +262,7 @@ final class Runs {
     }
     state.setUndo(undo);
     // The data was replaced, so a copy left by a move must not count as an older version of it.
-    Home home = stored.map(before::forgotten).orElse(before).on(node).withToCreate(false);
+    Home home = stored.map(before::forgotten).orElse(before).on(node).withToCreate(false).withUnused(false);
     return Records.putting(view, Table.RESOURCE, (answer.hasStamp() ? home.confirmed(answer.getStamp()) : home).resource(stored));
   }
 

@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A volume or directory as the services of its owner mount it (docs/services/stack-backups.md). Pure.
@@ -34,16 +35,24 @@ record StackData(String name, List<Use> uses, StoreView view) {
   record Use(ServiceSpec service, Mount mount) {}
 
   static StackData of(String name, StoreView view) {
-    return new StackData(name, MountedVolumes.users(name, view).stream()
+    Optional<Home> home = Homes.named(name, view).filter(found -> !found.target().isEmpty());
+    Stream<Use> anonymous = home.stream().flatMap(found -> Homes.usesOf(found, view).stream())
+        .map(use -> new Use(use.service().getSpec(), use.mount()));
+    Stream<Use> named = MountedVolumes.users(name, view).stream()
         .filter(service -> BackedUpVolumes.belongsToOwner(service, name, view) && !OneOff.is(service.getSpec()))
         .map(Service::getSpec).flatMap(spec -> VolumeWriter.mounts(spec).stream()
-            .filter(mount -> VolumeNames.mounted(mount, spec).contains(name)).map(mount -> new Use(spec, mount))).toList(), view);
+            .filter(mount -> isNamed(mount, spec, name)).map(mount -> new Use(spec, mount)));
+    return new StackData(name, Stream.concat(anonymous, named).toList(), view);
+  }
+
+  private static boolean isNamed(Mount mount, ServiceSpec spec, String name) {
+    return VolumeNames.mounted(mount, spec).contains(VolumeNames.local(name));
   }
 
   /** @param stack empty for all services */
   static List<StackData> ofStack(String stack, StoreView view) {
     return (stack.isEmpty() ? view.all(Table.SERVICE) : StoredStacks.services(view, stack)).stream()
-        .flatMap(service -> VolumeNames.of(service.getSpec()).stream()).distinct().sorted().map(name -> of(name, view))
+        .flatMap(service -> Homes.namesOf(service, view).stream()).distinct().sorted().map(name -> of(name, view))
         .filter(data -> data.isData() && (stack.isEmpty() || data.stack().equals(stack))).toList();
   }
 

@@ -4,7 +4,6 @@ import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
 import io.swarmd.api.Service;
-import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.VolumeBackupPlan;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
@@ -42,6 +41,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -120,10 +120,11 @@ public final class VolumeBackups extends Reconciler<String> {
     Object old = change instanceof Change.Updated<?> updated ? updated.old() : change.object();
     return switch (change.object()) {
       case Service service when change.wasOrIs(Service.class, any -> !VolumeWriter.mounts(any.getSpec()).isEmpty()) ->
-          Stream.of((Service) old, service).flatMap(any -> volumesOf(any.getSpec(), after)).toList();
+          Stream.of((Service) old, service).flatMap(any -> volumesOf(any, after)).toList();
       case Resource resource when !Teams.changesPolicy(change) && !resource.getId().equals(BackupPolicies.ID) ->
           VolumeBackup.of(resource).map(VolumeBackupState::getVolume).or(() -> Home.of(resource).map(Home::name)
-              .filter(name -> BackedUpVolumes.hasPolicy(after) || BackedUpVolumes.state(name, after).isPresent()))
+              .filter(name -> BackedUpVolumes.hasPolicy(after) || BackedUpVolumes.state(name, after).isPresent()
+                  || BackedUpVolumes.labeledPlan(name, after).isPresent()))
               .stream().toList();
       case Resource _ -> all(after);
       case Node node when !abilities(node).equals(abilities((Node) old))
@@ -133,9 +134,12 @@ public final class VolumeBackups extends Reconciler<String> {
     };
   }
 
-  private static Stream<String> volumesOf(ServiceSpec service, StoreView view) {
-    return Stream.concat(BackupLabels.of(service).keySet().stream(), !BackedUpVolumes.hasPolicy(view) ? Stream.empty()
-        : VolumeNames.of(service).stream().filter(name -> Homes.named(name, view).isPresent()));
+  private static Stream<String> volumesOf(Service service, StoreView view) {
+    Set<String> labeled = BackupLabels.of(service.getSpec()).keySet();
+    Stream<String> own = Homes.ownedBy(Table.SERVICE.objectName(service), view).stream().map(Home::name);
+    return Stream.concat(labeled.stream(), Stream.concat(VolumeNames.of(service.getSpec()).stream(), own)
+        .filter(name -> Homes.named(name, view).isPresent())
+        .filter(name -> BackedUpVolumes.hasPolicy(view) || labeled.contains(VolumeNames.local(name))));
   }
 
   /** All that backups depend on. */
@@ -146,7 +150,8 @@ public final class VolumeBackups extends Reconciler<String> {
 
   private static List<String> all(StoreView view) {
     return Stream.concat(BackedUpVolumes.states(view).stream().map(VolumeBackupState::getVolume),
-        BackedUpVolumes.hasPolicy(view) ? Homes.all(view).stream().map(Home::name) : Stream.empty()).toList();
+        Homes.all(view).stream().filter(Home::hasFiles).map(Home::name)
+            .filter(name -> BackedUpVolumes.hasPolicy(view) || BackedUpVolumes.labeledPlan(name, view).isPresent())).toList();
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.data.Home;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.data.VolumeWriter;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.restart.RestartRule;
@@ -28,22 +29,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The tasks that may use a volume now, on its home, on the node of a run, and where it is copied to. Pure. */
+/** The tasks that may use a volume now, on its home and on the node of a run. Pure. */
 record VolumeTasks(String volume, List<Task> tasks, StoreView view) {
 
   /** Excludes tasks on a lost node, which cannot be awaited, and tasks of global services, which have other volumes. */
   static VolumeTasks of(String volume, String nodeId, StoreView view) {
     Optional<Home> home = Homes.named(volume, view);
-    return new VolumeTasks(volume, Stream.of(Optional.of(nodeId), home.map(Home::nodeId),
-            home.flatMap(its -> Homes.carrier(its, view)).map(Task::getNodeId)).flatMap(Optional::stream)
-        .distinct().filter(id -> view.get(Table.NODE, id).filter(node -> !NodeFitness.down(node)).isPresent())
+    return new VolumeTasks(volume, Stream.concat(Stream.of(nodeId), home.map(Home::nodeId).stream()).distinct()
+        .filter(id -> view.get(Table.NODE, id).filter(node -> !NodeFitness.down(node)).isPresent())
         .flatMap(id -> view.find(Index.TASK_BY_NODE, id).stream())
         .filter(task -> TaskStates.onAgent(task) && mounts(task, volume, view).findAny().isPresent()).toList(), view);
   }
 
   private static Stream<Mount> mounts(Task task, String volume, StoreView view) {
-    return task.getSpec().getContainer().getMountsList().stream()
-        .filter(mount -> Homes.of(task, mount, view).filter(home -> VolumeRuns.affects(volume, home.name())).isPresent());
+    return Homes.usesOf(task, view).stream().filter(use -> VolumeRuns.affects(volume, use.home().name())).map(Homes.Use::mount);
   }
 
   /** Those that a run has to stop. Readers do not disturb a backup. */
@@ -55,10 +54,10 @@ record VolumeTasks(String volume, List<Task> tasks, StoreView view) {
         tasks.stream().filter(task -> !mounts(task, volume, view).allMatch(Mount::getReadonly)).toList(), view);
   }
 
-  /** Stopping would lose a job's work or a copy, and an update would count it as a failure. */
+  /** Stopping would lose a job's work, and an update would count it as a failure. */
   boolean areBusy() {
     return tasks.stream().anyMatch(task ->
-        (task.hasJobIteration() || !task.getCopyFromNodeId().isEmpty()) && TaskStates.wanted(task)
+        (task.hasJobIteration() && TaskStates.wanted(task))
         || service(task).map(service -> service.getUpdateStatus().getState())
             .filter(state -> state == UpdateStatus.UpdateState.UPDATING || state == UpdateStatus.UpdateState.ROLLBACK_STARTED)
             .isPresent());
@@ -113,7 +112,8 @@ record VolumeTasks(String volume, List<Task> tasks, StoreView view) {
   /** The command comes from the task's own service, so that no service's labels run with the privileges of another. */
   private boolean mayRunIn(Task task, Service service) {
     Optional<String> how = BackedUpVolumes.state(volume, view).map(state -> state.getRun().getPlan().getHow());
-    return Optional.ofNullable(BackupLabels.of(service.getSpec()).get(volume)).map(VolumeBackupPlan::getHow).equals(how)
+    return Optional.ofNullable(BackupLabels.of(service.getSpec()).get(VolumeNames.local(volume)))
+        .map(VolumeBackupPlan::getHow).equals(how)
         && BackedUpVolumes.belongsToOwner(service, volume, view)
         && (Teams.execRejection(task, view).isEmpty() || !Teams.isAllowedForMember(service, view));
   }

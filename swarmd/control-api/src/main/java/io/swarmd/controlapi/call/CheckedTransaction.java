@@ -18,9 +18,7 @@ import io.swarmd.api.v1.User;
 import io.swarmd.model.access.MemberRules;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.Rights;
-import io.swarmd.model.data.DataHome;
 import io.swarmd.model.data.Home;
-import io.swarmd.model.data.SlotHome;
 import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.node.Evacuations;
@@ -260,17 +258,17 @@ final class CheckedTransaction implements Transaction {
   /** Members pin and unpin their own slots and volumes. Operators choose where a volume moves. */
   private void checkResource(Resource old, Resource changed) {
     Resource asked = Table.RESOURCE.withMeta(changed, old.getMeta());
-    Optional<Node> node = DataHome.of(asked).flatMap(home -> head.get(Table.NODE, home.nodeId()));
+    Optional<Node> node = Home.of(asked).flatMap(home -> head.get(Table.NODE, home.nodeId()));
     List<Resource> allowed = new ArrayList<>();
-    SlotHome.of(old).filter(_ -> visible.owns(old)).ifPresent(slot -> {
-      allowed.add(slot.forgotten().resource(Optional.of(old)));
-      node.ifPresent(given -> allowed.add(SlotHome.on(given, slot.serviceId(), slot.slot()).pinnedByUser(old)));
-    });
     Home.of(old).ifPresent(volume -> {
       List<Home> homes = new ArrayList<>();
       if (visible.owns(old)) {
-        homes.addAll(List.of(volume, volume.forgotten(old)));
-        node.ifPresent(given -> homes.addAll(List.of(volume.on(given), volume.forgotten(old).on(given))));
+        homes.add(volume);
+        Home.of(asked).ifPresent(labeled -> homes.add(volume.withProjectPath(labeled.projectPath())));
+        for (Home settled : List.of(volume.withContested(false).withUnused(false), volume.forgotten(old).withUnused(false))) {
+          homes.add(settled);
+          node.ifPresent(given -> homes.add(settled.on(given)));
+        }
       }
       Home.of(asked).filter(home -> rights.operator() && head.get(Table.NODE, home.movesTo()).isPresent())
           .ifPresent(home -> homes.add(volume.movingTo(home.movesTo())));

@@ -41,7 +41,8 @@ record AbandonedData(StoreView view, Service service) {
   }
 
   Stream<String> afterRemoval() {
-    return VolumeNames.of(service.getSpec()).stream()
+    return Stream.concat(VolumeNames.of(service.getSpec()).stream(),
+            Homes.ownedBy(Table.SERVICE.objectName(service), view).stream().filter(Home::hasFiles).map(Home::name))
         .filter(name -> home(name).isPresent() && MountedVolumes.users(name, view).isEmpty())
         .map(name -> located(name, service) + " is kept, but no longer mounted");
   }
@@ -72,7 +73,6 @@ record AbandonedData(StoreView view, Service service) {
       return Optional.empty();
     }
     Optional<Home> home = nameOf(old.mount()).flatMap(this::home);
-    boolean waits = home.isPresent() || Sticky.isOn(spec);
     List<Node> before = view.all(Table.NODE).stream().filter(node -> DataRules.mayRunOn(old.spec(), node)).toList();
     // Failed starts may have displaced the last task that ran from the history.
     Optional<Node> data = home.map(Home::nodeId).or(() -> lastNode(old)).flatMap(id -> view.get(Table.NODE, id))
@@ -80,17 +80,9 @@ record AbandonedData(StoreView view, Service service) {
     if (data.isEmpty()) {
       return Optional.empty();
     }
-    String node = NodeName.of(data.get());
-    String start = "the constraints of " + old.serviceName();
-    if (!DataRules.mayRunOn(spec, data.get())) {
-      return Optional.of(start + " rule out " + node + ", which has its " + old.describe() + ": its tasks "
-          + (waits ? "wait" : "start elsewhere without the data"));
-    }
-    boolean isReleased = !waits && before.size() == 1
-        && view.all(Table.NODE).stream().filter(other -> DataRules.mayRunOn(spec, other)).count() > 1;
-    return Optional.of(start + " no longer keep it on " + node + ", which has its " + old.describe() + ": whenever that node "
-        + "cannot run it, it starts elsewhere without the data. To undo this, run \"docker service rollback " + old.serviceName()
-        + "\"").filter(_ -> isReleased);
+    return DataRules.mayRunOn(spec, data.get()) ? Optional.empty() : Optional.of("the constraints of " + old.serviceName()
+        + " rule out " + NodeName.of(data.get()) + ", which has its " + old.describe() + ": its tasks "
+        + (home.isPresent() || Sticky.isOn(spec) || !Sticky.hasSeveralSlots(spec) ? "wait" : "start elsewhere without the data"));
   }
 
   private Optional<String> lastNode(VolumeWriter writer) {

@@ -3,6 +3,7 @@ package io.swarmd.controlapi.data;
 import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.v1.AdviseOnServiceResponse;
 import io.swarmd.controlapi.call.Calls;
 import io.swarmd.model.constraint.Constraint;
@@ -34,6 +35,9 @@ public final class DataRules {
   public static AdviseOnServiceResponse check(Transaction tx, ServiceSpec before, Service written) {
     if (!hasMounts(before) && !hasMounts(written.getSpec())) {
       return AdviseOnServiceResponse.getDefaultInstance();
+    }
+    if (written.getUpdateStatus().getState() != UpdateStatus.UpdateState.ROLLBACK_STARTED) {
+      new MovedDirectories(tx, before, written.getSpec()).check();
     }
     List<String> writers = new SecondWriters(Calls.unfiltered(tx), tx, before, written).check();
     return advice(Stream.concat(writers.stream(), new AbandonedData(tx, written).afterWrite(before)));

@@ -13,6 +13,7 @@ import io.swarmd.controlapi.node.Nodes;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.data.Home;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.node.Evacuations;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
@@ -93,8 +94,15 @@ record Drains(Environment environment, VolumeNodes nodes) {
       Nodes.find(snapshot, request.getTargetNodeId());
     }
     Map<String, Node> targets = HomeMoves.plan(source, request.getTargetNodeId(), snapshot);
-    return new MoveTargets(source, targets, HomeMoves.hostPaths(source, snapshot)).requireFree(nodes)
+    return new MoveTargets(source, byLocalName(targets), byLocalName(HomeMoves.hostPaths(source, snapshot))).requireFree(nodes)
         .thenApply(_ -> tx -> startMoves(request, targets, tx));
+  }
+
+  private static <T> Map<String, T> byLocalName(Map<String, T> byHome) {
+    Map<String, T> local = new TreeMap<>();
+    byHome.forEach((name, value) -> local.put(VolumeNames.local(name), value));
+    local.remove("");
+    return local;
   }
 
   private static Map<String, String> startMoves(MoveHomesRequest request, Map<String, Node> targets, Transaction tx) {
@@ -107,7 +115,7 @@ record Drains(Environment environment, VolumeNodes nodes) {
       Optional<Home> home = Homes.named(name, tx);
       if (home.isPresent() && home.get().nodeId().equals(source.getId())) {
         moved.put(name, NodeName.of(target));
-        if (!request.getDryRun()) {
+        if (!request.getDryRun() && !home.get().movesTo().equals(target.getId())) {
           HomeRecords.put(tx, home.get().movingTo(target.getId()));
         }
       }

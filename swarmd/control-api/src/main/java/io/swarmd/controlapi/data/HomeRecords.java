@@ -63,7 +63,7 @@ public final class HomeRecords {
         .toList();
     Optional<Home> decided = homes.stream().filter(home -> !home.isForgotten()).findFirst();
     for (Home home : homes) {
-      Home placed = !home.isForgotten() ? home : decided.map(home::coLocatedWith)
+      Home placed = !home.isForgotten() ? home : decided.map(other -> home.on(other.nodeId(), other.nodeName()))
           .orElseGet(() -> chosen.isEmpty() ? home : home.on(Nodes.find(tx, chosen)));
       put(tx, placed);
       response.putNodes(home.name(), placed.nodeName());

@@ -23,6 +23,9 @@ import java.util.stream.Stream;
 record MoveTargets(Node source, Map<String, Node> targets, Map<String, String> paths) {
 
   CompletableFuture<Void> requireFree(VolumeNodes nodes) {
+    if (targets.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
     List<String> moved = targets.keySet().stream().filter(this::isOutermostPath).map(this::pathName).toList();
     List<String> asked = Stream.concat(targets.values().stream(), moved.isEmpty() ? Stream.empty() : Stream.of(source))
         .filter(VolumeChecks::areMadeBy).map(Node::getId).distinct().toList();

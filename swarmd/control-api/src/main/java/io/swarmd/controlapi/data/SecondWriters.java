@@ -19,7 +19,6 @@ import io.swarmd.model.text.VisibleText;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import io.swarmd.store.data.Homes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -128,10 +127,7 @@ final class SecondWriters {
 
   private String removalHint(VolumeWriter writer, VolumeWriter other) {
     String stack = Stack.of(writer.spec().getAnnotations());
-    String volume = writer.sources().getFirst();
-    boolean needsHome = writer.isVolume() && VolumeNames.followsHome(writer.mount(), writer.spec())
-        && Homes.named(volume, all).isEmpty();
-    return (needsHome ? "pin it with \"swarmctl volume home " + volume + " NODE\", then " : "") + "remove " + other.serviceName()
+    return "remove " + other.serviceName()
         + (!stack.isEmpty() && stack.equals(Stack.of(other.spec().getAnnotations())) ? " or deploy with --prune" : "");
   }
 

@@ -2,9 +2,6 @@ package io.swarmd.controlapi.data;
 
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Node;
-import io.swarmd.api.Resource;
-import io.swarmd.api.Task;
-import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.DrainNodesRequest;
 import io.swarmd.api.v1.DrainNodesResponse;
 import io.swarmd.api.v1.LocalVolumesCall;
@@ -19,19 +16,17 @@ import io.swarmd.api.v1.User;
 import io.swarmd.api.v1.VolumeHomesGrpc;
 import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.controlapi.named.NamedObjects;
 import io.swarmd.controlapi.node.Nodes;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.data.Home;
-import io.swarmd.model.data.SlotHome;
-import io.swarmd.model.data.VolumeChecks;
+import io.swarmd.model.data.Replica;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
-import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.proto.CallingUser;
-import io.swarmd.store.Index;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -88,54 +83,20 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
   @Override
   public void setHome(SetHomeRequest request, StreamObserver<SetHomeResponse> observer) {
     calls.write(observer, () -> {
-      checkOwn(List.of(request.getName()));
+      if (request.getServiceId().isEmpty()) {
+        checkOwn(List.of(request.getName()));
+      }
       return tx -> {
-        set(tx, request.getName(), Optional.of(request.getNodeId()).filter(id -> !id.isEmpty()).map(id -> Nodes.find(tx, id)),
-            request.getAcceptData());
+        HomeChange change = new HomeChange(tx,
+            Optional.of(request.getNodeId()).filter(id -> !id.isEmpty()).map(id -> Nodes.find(tx, id)));
+        if (request.getServiceId().isEmpty()) {
+          change.ofName(request.getName(), request.getAcceptData());
+        } else {
+          change.ofReplica(NamedObjects.find(tx, Table.SERVICE, request.getServiceId()), request.getSlot());
+        }
         return SetHomeResponse.getDefaultInstance();
       };
     });
-  }
-
-  private static void set(Transaction tx, String name, Optional<Node> node, boolean acceptData) {
-    Optional<Resource> stored = tx.get(Table.RESOURCE, Home.id(name));
-    Optional<Home> home = stored.flatMap(Home::of);
-    if (node.isEmpty() && home.isEmpty()) {
-      throw Refusal.failedPrecondition(VolumeNames.describe(name) + " has no home");
-    }
-    String nodeId = node.map(Node::getId).orElse("");
-    VolumeUses uses = new VolumeUses(tx);
-    List<Task> elsewhere = uses.running(name).stream().filter(task -> !task.getNodeId().equals(nodeId)).toList();
-    elsewhere.stream().filter(task -> !VolumeChecks.blocks(task)).findFirst().ifPresent(task -> {
-      String service = task.getServiceAnnotations().getName();
-      throw Refusal.failedPrecondition("a task of " + service + " uses " + VolumeNames.describe(name) + " on "
-          + NodeName.of(Nodes.find(tx, task.getNodeId())) + ": first run \"swarmctl service stop " + service + "\"");
-    });
-    elsewhere.forEach(waiting -> replace(tx, waiting));
-    if (node.isEmpty() && uses.services(name).isEmpty()) {
-      tx.delete(Table.RESOURCE, Home.id(name));
-      return;
-    }
-    Home undecided = Home.undecided(name).withToCreate(true);
-    Home updated = home.filter(old -> old.nodeId().equals(nodeId) && !acceptData)
-        .or(() -> stored.map(home.orElse(undecided)::forgotten)).orElse(undecided);
-    HomeRecords.put(tx, node.map(updated::on).orElse(updated));
-    if (node.isEmpty()) {
-      // A sticky slot would take the volume back to where it was.
-      uses.tasks(name).stream().map(task -> SlotHome.id(task.getServiceId(), task.getSlot())).distinct()
-          .flatMap(id -> tx.get(Table.RESOURCE, id).stream()).toList().forEach(slot -> SlotHome.of(slot)
-              .ifPresent(own -> tx.update(Table.RESOURCE, own.forgotten().resource(Optional.of(slot)))));
-    }
-  }
-
-  /** Has the slot of a task that never started refilled, whatever its restart policy. */
-  private static void replace(Transaction tx, Task waiting) {
-    List<Task> slot = tx.find(Index.TASK_BY_SERVICE, waiting.getServiceId()).stream()
-        .filter(task -> task.getId().equals(waiting.getId())
-            || !waiting.hasJobIteration() && task.getSlot() == waiting.getSlot() && !TaskStates.wanted(task))
-        .filter(task -> !TaskStates.leaving(task)).toList();
-    slot.forEach(task -> tx.update(Table.TASK,
-        TaskStates.desire(task, TaskState.SHUTDOWN).toBuilder().setGaveWay(!task.hasJobIteration()).build()));
   }
 
   @Override
@@ -154,7 +115,7 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
     calls.writeAsync(observer, () -> {
       String name = request.getName();
       checkOwn(List.of(name));
-      if (VolumeNames.isDirectory(name)) {
+      if (VolumeNames.isDirectory(name) || VolumeNames.local(name).isEmpty()) {
         throw Refusal.invalidArgument("name: directories are not deleted; \"swarmctl volume forget\" removes the home");
       }
       return _ -> {
@@ -163,7 +124,7 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
         boolean whole = request.getNodeId().isEmpty() || home.filter(its -> its.nodeId().equals(request.getNodeId())).isPresent();
         List<Node> asked = toClear(request, home, whole, view);
         return nodes.query(asked.stream().map(Node::getId).toList(),
-                LocalVolumesCall.newBuilder().addNames(name).setRemove(true).build())
+                LocalVolumesCall.newBuilder().addNames(VolumeNames.local(name)).setRemove(true).build())
             .thenApply(responses -> tx -> removed(tx, name, whole, cleared(asked, responses)));
       };
     });
@@ -173,7 +134,10 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
   private static List<Node> toClear(RemoveLocalVolumeRequest request, Optional<Home> home, boolean whole, StoreView view) {
     String name = request.getName();
     VolumeUses uses = new VolumeUses(view);
-    boolean isPinnedElsewhere = home.map(its -> !its.isForgotten()).orElseGet(() -> uses.slotsAvoid(name, request.getNodeId()));
+    List<Home> ofReplicas = Homes.all(view).stream()
+        .filter(other -> !other.name().equals(name) && other.localName().equals(VolumeNames.local(name))).toList();
+    boolean isPinnedElsewhere = home.map(its -> !its.isForgotten()).orElseGet(() -> !ofReplicas.isEmpty()
+        && uses.running(name).stream().noneMatch(task -> task.getNodeId().equals(request.getNodeId())));
     if ((whole || !isPinnedElsewhere) && !uses.services(name).isEmpty()) {
       throw Refusal.failedPrecondition("a service mounts volume " + name + ": \"swarmctl volume ls\" shows which");
     }
@@ -183,6 +147,14 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
     });
     List<Node> wanted =
         request.getNodeId().isEmpty() ? VolumeNodes.withEngines(view) : List.of(Nodes.find(view, request.getNodeId()));
+    if (Replica.in(name).isPresent()) {
+      wanted = wanted.stream().filter(node -> home.filter(its -> its.nodeId().equals(node.getId())).isPresent()).toList();
+    }
+    for (Home other : ofReplicas) {
+      if (wanted.stream().anyMatch(node -> node.getId().equals(other.nodeId())) && !uses.services(other.name()).isEmpty()) {
+        throw Refusal.failedPrecondition(other.nodeName() + " has " + VolumeNames.describe(other.name()) + ", which is in use");
+      }
+    }
     Predicate<Node> needed = node -> !request.getNodeId().isEmpty()
         || home.map(Home::nodeId).orElse("").equals(node.getId());
     wanted.stream().filter(needed).flatMap(node -> VolumeNodes.skipReason(node).stream()).findFirst().ifPresent(node -> {
@@ -208,7 +180,10 @@ public final class VolumeHomesService extends VolumeHomesGrpc.VolumeHomesImplBas
 
   private static RemoveLocalVolumeResponse removed(Transaction tx, String name, boolean whole, List<String> nodeNames) {
     boolean hasHome = HomeRecords.read(tx, name).isPresent();
-    if (!hasHome && nodeNames.isEmpty()) {
+    List<Home> ofReplicas = Homes.all(tx).stream().filter(other -> whole && !other.name().equals(name)
+        && other.localName().equals(name) && Homes.usesOf(other, tx).isEmpty()).toList();
+    ofReplicas.forEach(other -> tx.delete(Table.RESOURCE, other.id()));
+    if (!hasHome && nodeNames.isEmpty() && ofReplicas.isEmpty()) {
       throw Refusal.notFound("volume", name);
     }
     if (!hasHome) {

@@ -17,6 +17,7 @@ import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.data.Home;
+import io.swarmd.model.data.Replica;
 import io.swarmd.model.data.VolumeChecks;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.data.plan.HomePlan;
@@ -32,10 +33,12 @@ import io.swarmd.store.data.Homes;
 import io.swarmd.store.group.ManagerGroup;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
@@ -87,17 +90,22 @@ public record VolumeInventory(Environment environment, Store store, ManagerGroup
     Map<String, NodeVolumes> answers = new LinkedHashMap<>();
     if (!request.getStoredOnly() && (all || !names.isEmpty())) {
       // Any path can be queried, and which containers use it is private to the host.
+      List<String> local = names.stream().map(VolumeNames::local).filter(name -> !name.isEmpty()).distinct().toList();
       List<String> requested = all ? List.of()
-          : names.stream().filter(name -> rights.admin() || !VolumeNames.isDirectory(name)).toList();
+          : local.stream().filter(name -> rights.admin() || !VolumeNames.isDirectory(name)).toList();
       LocalVolumesCall call = LocalVolumesCall.newBuilder().addAllNames(requested).setMeasure(request.getMeasure())
-          .addAllPaths(names.stream().filter(name -> VolumeNames.isDirectory(name) && rights.mayMount(name)).toList()).build();
+          .addAllPaths(local.stream().filter(name -> VolumeNames.isDirectory(name) && rights.mayMount(name)).toList()).build();
       queryNodes(call, view, response, answers).stream().filter(copy -> all
-              ? visible.test(copy.getName()) && (copy.hasStamp() || VolumeNames.isLocal(copy.getDriver(), copy.getOptionsMap()))
-              : names.contains(copy.getName()))
+              ? (visible.test(copy.getName()) || local.contains(copy.getName()))
+                  && (copy.hasStamp() || VolumeNames.isLocal(copy.getDriver(), copy.getOptionsMap()))
+              : local.contains(copy.getName()))
           .map(copy -> rights.admin() ? copy : copy.toBuilder().clearOptions().build())
           .forEach(copy -> copies.computeIfAbsent(copy.getName(), _ -> new ArrayList<>()).add(copy));
     }
-    names.addAll(copies.keySet());
+    assignToReplicas(copies, names, view);
+    if (all) {
+      names.addAll(copies.keySet());
+    }
     VolumeUses uses = new VolumeUses(view);
     Predicate<String> responded = nodeId -> !request.getStoredOnly()
         && response.getUnaskedList().stream().noneMatch(node -> node.getNodeId().equals(nodeId));
@@ -107,9 +115,7 @@ public record VolumeInventory(Environment environment, Store store, ManagerGroup
       if (VolumeNames.isDirectory(name)) {
         addPaths(volume, answers, view);
       }
-      volume.getCopiesBuilderList().forEach(copy -> uses.slots(name).stream()
-          .filter(claim -> claim.getNodeId().equals(copy.getNodeId())).forEach(claim -> copy.setSlot(claim.getSlot())));
-      Stream.concat(Homes.named(name, view).map(Home::claim).stream(), uses.slots(name).stream())
+      Homes.named(name, view).filter(Home::hasFiles).map(Home::claim).stream()
           .flatMap(claim -> problem(claim, responded.test(claim.getNodeId()), volume.getCopiesList(), view).stream()).findFirst()
           .ifPresent(problem -> volume.setProblem(problem).setState(problem).setMoving(false));
       view.get(Table.RESOURCE, VolumeBackup.id(name)).flatMap(VolumeBackup::of)
@@ -123,13 +129,31 @@ public record VolumeInventory(Environment environment, Store store, ManagerGroup
     return response.build();
   }
 
+  /** A copy on the node of a replica's own home is listed under that home. */
+  private static void assignToReplicas(Map<String, List<VolumeCopy>> copies, Set<String> names, StoreView view) {
+    Set<VolumeCopy> assigned = new HashSet<>();
+    for (String name : names) {
+      Homes.named(name, view).filter(_ -> Replica.in(name).isPresent()).ifPresent(home -> {
+        List<VolumeCopy> own = copies.getOrDefault(home.localName(), List.of()).stream()
+            .filter(copy -> copy.getNodeId().equals(home.nodeId())).toList();
+        copies.put(name, new ArrayList<>(own));
+        if (Homes.named(home.localName(), view).isEmpty()) {
+          assigned.addAll(own);
+        }
+      });
+    }
+    copies.forEach((name, list) -> list.removeIf(copy -> copy.getName().equals(name) && assigned.contains(copy)));
+    copies.values().removeIf(List::isEmpty);
+  }
+
   private static void addPaths(LocalVolume.Builder directory, Map<String, NodeVolumes> answers, StoreView view) {
     String name = directory.getName();
     answers.forEach((nodeId, answer) -> directory.addPaths(answer.getPathsList().stream()
-        .filter(path -> path.getName().equals(name)).findFirst().orElse(HostPath.getDefaultInstance()).toBuilder()
-        .setName(name).setNodeId(nodeId)));
-    if (Homes.named(name, view).filter(home -> !home.toCreate()).isPresent() && directory.getPathsList().stream()
-        .anyMatch(path -> path.getNodeId().equals(directory.getNodeId()) && path.getState() == HostPath.State.MISSING)) {
+        .filter(path -> path.getName().equals(VolumeNames.local(name))).findFirst().orElse(HostPath.getDefaultInstance())
+        .toBuilder().setName(name).setNodeId(nodeId)));
+    if (Homes.named(name, view).filter(home -> !home.toCreate() && !home.isUnused()).isPresent()
+        && directory.getPathsList().stream()
+            .anyMatch(path -> path.getNodeId().equals(directory.getNodeId()) && path.getState() == HostPath.State.MISSING)) {
       String problem = directory.getNodeName() + " has lost " + VolumeNames.describe(name) + ": restore it there, or run "
           + "\"swarmctl volume home " + name + " " + directory.getNodeName() + "\" to start with an empty one";
       directory.setProblem(problem).setState(problem);
@@ -141,13 +165,15 @@ public record VolumeInventory(Environment environment, Store store, ManagerGroup
         .isEmpty()) {
       return Optional.empty();
     }
-    return !homeResponded ? VolumeChecks.obstacle(home)
-        : VolumeChecks.problem(home, copies.stream().filter(copy -> copy.getNodeId().equals(home.getNodeId())).findFirst());
+    Optional<VolumeCopy> own = copies.stream().filter(copy -> copy.getNodeId().equals(home.getNodeId())).findFirst();
+    // Nodes list only the directories that have files.
+    boolean isKnown = homeResponded && (own.isPresent() || !VolumeNames.isDirectory(home.getName()));
+    return isKnown ? VolumeChecks.problem(home, own) : VolumeChecks.obstacle(home);
   }
 
   private static List<String> storedNames(StoreView view) {
     return Stream.concat(Homes.all(view).stream().map(Home::name), view.all(Table.SERVICE).stream()
-        .flatMap(service -> VolumeNames.of(service.getSpec()).stream()).filter(name -> !VolumeNames.isDirectory(name))).toList();
+        .flatMap(service -> Homes.namesOf(service, view).stream()).filter(name -> !VolumeNames.isDirectory(name))).toList();
   }
 
   /** Returns the volumes of all nodes, adds unresponsive nodes to the response, and puts each node into the map. */

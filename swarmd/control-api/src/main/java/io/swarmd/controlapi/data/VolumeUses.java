@@ -5,13 +5,11 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
-import io.swarmd.api.TaskStatus;
 import io.swarmd.api.v1.LocalVolume;
-import io.swarmd.api.v1.VolumeClaim;
+import io.swarmd.api.v1.LocalVolume.Use;
 import io.swarmd.model.constraint.Constraint;
 import io.swarmd.model.data.Home;
-import io.swarmd.model.data.SlotHome;
-import io.swarmd.model.data.Sticky;
+import io.swarmd.model.data.Replica;
 import io.swarmd.model.data.VolumeChecks;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.files.Upload;
@@ -24,12 +22,14 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.data.Homes;
-import io.swarmd.store.data.PinnedVolume;
+import io.swarmd.store.data.MountedVolumes;
+import io.swarmd.store.data.MoveState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -42,12 +42,12 @@ public final class VolumeUses {
   /** Services by name, for each name of a volume. */
   private final Map<String, Map<String, Service>> services = new HashMap<>();
   private final Map<String, List<Task>> tasks = new HashMap<>();
-  private final Map<String, List<PinnedVolume>> slots;
+  private final Set<String> perNode;
 
   public VolumeUses(StoreView view) {
     this.view = view;
-    this.slots = view.find(Index.RESOURCE_BY_KIND, Index.kindKey(SlotHome.KIND)).stream()
-        .flatMap(slot -> PinnedVolume.in(slot, view).stream()).collect(Collectors.groupingBy(PinnedVolume::name));
+    this.perNode = Homes.records(view).stream().filter(home -> Replica.in(home.name()).isPresent()).map(Home::localName)
+        .collect(Collectors.toSet());
     for (Service service : view.all(Table.SERVICE)) {
       ServiceSpec spec = service.getSpec();
       if (!ServiceMode.of(spec).everyNode() && (hasMounts(spec) || hasMounts(service.getPreviousSpec()))) {
@@ -72,32 +72,13 @@ public final class VolumeUses {
   }
 
   List<Service> services(String name) {
-    return List.copyOf(services.getOrDefault(name, Map.of()).values());
-  }
-
-  /** The claims of the sticky slots that stand for a volume without a home. */
-  List<VolumeClaim> slots(String name) {
-    return slots.getOrDefault(name, List.of()).stream().map(volume -> volume.claim(view)).toList();
-  }
-
-  /** Whether only sticky slots use the volume, and all have their data on other nodes. */
-  boolean slotsAvoid(String name, String nodeId) {
-    return slots.containsKey(name) && services(name).stream().allMatch(service -> Sticky.isOn(service.getSpec())
-        && SlotHome.of(view.byIdPrefix(Table.RESOURCE, SlotHome.prefix(service.getId()))).stream()
-            .filter(home -> home.isForgotten() || home.nodeId().equals(nodeId))
-            .noneMatch(home -> mounts(service.getSpec(), home.slot(), name)));
-  }
-
-  private static boolean mounts(ServiceSpec spec, long slot, String name) {
-    return spec.getTask().getContainer().getMountsList().stream()
-        .anyMatch(mount -> VolumeNames.mounted(mount, spec.getAnnotations(), slot).filter(name::equals).isPresent());
+    return Replica.in(name).isPresent() ? MountedVolumes.users(name, view)
+        : List.copyOf(services.getOrDefault(name, Map.of()).values());
   }
 
   /** Says which constraint would keep a service down if the node were the home; empty if none would. */
   public Optional<String> constraintAgainst(String name, Node node) {
-    return services(name).stream().map(Service::getSpec)
-        .filter(spec -> spec.getTask().getContainer().getMountsList().stream()
-            .anyMatch(mount -> VolumeNames.followsHome(mount, spec) && VolumeNames.mounted(mount, spec).contains(name)))
+    return MountedVolumes.users(name, view).stream().map(Service::getSpec)
         .flatMap(spec -> Constraint.parseOrNone(spec.getTask().getPlacement().getConstraintsList()).stream()
             .filter(constraint -> !constraint.matches(node))
             .map(constraint -> "service " + spec.getAnnotations().getName() + " mounts volume " + name
@@ -106,15 +87,22 @@ public final class VolumeUses {
   }
 
   /** Also those that have ended. */
-  List<Task> tasks(String name) {
-    return tasks.getOrDefault(name, List.of());
+  private List<Task> tasks(String name) {
+    Optional<Home> home = Homes.named(name, view);
+    if (home.isEmpty()) {
+      return tasks.getOrDefault(name, List.of());
+    }
+    return Replica.in(name).map(replica -> view.byName(Table.SERVICE, replica.service()).stream()
+            .flatMap(service -> view.find(Index.TASK_BY_SERVICE, service.getId()).stream()))
+        .orElseGet(() -> tasks.getOrDefault(name, List.of()).stream())
+        .filter(task -> Homes.namesOf(task, view).contains(name)).toList();
   }
 
   /** The tasks that may write to it now, as far as managers know, and that its home would bind. */
   List<Task> running(String name) {
-    return tasks(name).stream().filter(task -> TaskStates.onAgent(task) && task.getCopyFromNodeId().isEmpty()
+    return tasks(name).stream().filter(task -> TaskStates.onAgent(task)
         && view.get(Table.NODE, task.getNodeId()).filter(node -> !NodeFitness.down(node)).isPresent()
-        && followsHome(task, name)).toList();
+        && (Replica.in(name).isPresent() || followsHome(task, name))).toList();
   }
 
   private boolean followsHome(Task task, String name) {
@@ -125,19 +113,20 @@ public final class VolumeUses {
 
   /** The volume without its copies. */
   LocalVolume.Builder describe(String name) {
-    LocalVolume.Builder volume = LocalVolume.newBuilder().setName(name);
-    services(name).forEach(service -> volume.addUsersBuilder().setServiceId(service.getId())
-        .setServiceName(service.getSpec().getAnnotations().getName()).addAllNodeIds(nodesOf(service, name)));
     Optional<Home> home = Homes.named(name, view);
-    if (home.isEmpty() && Upload.isVolume(name)) {
-      return volume.setState("copy of an uploaded directory");
-    }
     if (home.isEmpty()) {
-      return volume.setState(slots.containsKey(name) ? "kept by a sticky slot" : "no home");
+      LocalVolume.Builder volume = LocalVolume.newBuilder().setName(name).setPerNode(perNode.contains(name));
+      services(name).forEach(service -> volume.addUsersBuilder().setServiceId(service.getId())
+          .setServiceName(service.getSpec().getAnnotations().getName()).addAllNodeIds(nodesOf(service, name)));
+      return volume.setState(Upload.isVolume(name) ? "copy of an uploaded directory" : "no home");
     }
-    volume.setHasHome(true).setNodeId(home.get().nodeId())
-        .setNodeName(NodeName.of(view.get(Table.NODE, home.get().nodeId()), home.get().nodeName()));
-    return home.get().isForgotten() ? volume.setState("its next task chooses the node") : withState(volume, home.get());
+    LocalVolume.Builder volume = MountedVolumes.describe(home.get(), view).toBuilder();
+    volume.getUsersBuilderList()
+        .forEach(user -> user.addAllNodeIds(nodesOf(view.get(Table.SERVICE, user.getServiceId()).orElseThrow(), name)));
+    if (home.get().isForgotten()) {
+      return volume.setState(home.get().isContested() ? "several nodes have it: choose one" : "its next task chooses the node");
+    }
+    return withState(volume, home.get());
   }
 
   private List<String> nodesOf(Service service, String name) {
@@ -146,36 +135,30 @@ public final class VolumeUses {
         .distinct().sorted().toList();
     return !now.isEmpty() ? now : own.stream()
         .filter(task -> TaskStates.mayHaveOutput(task) && TaskStates.observed(task) != TaskState.REJECTED_VALUE
-            && !task.getNodeId().isEmpty() && task.getCopyFromNodeId().isEmpty())
+            && !task.getNodeId().isEmpty())
         .max(TaskTime.FIRST_MADE_FIRST).map(Task::getNodeId).stream().toList();
   }
 
   private LocalVolume.Builder withState(LocalVolume.Builder volume, Home home) {
-    Optional<Task> carrier = Homes.carrier(home, view);
-    if (carrier.isPresent()) {
-      TaskStatus status = carrier.get().getStatus();
-      return volume.setMoving(true).setState("moves to " + nameOf(carrier.get().getNodeId()) + ": "
-          + (status.getErr().isEmpty() ? status.getMessage() : status.getErr()));
+    if (!home.movesTo().isEmpty()) {
+      MoveState move = MoveState.of(home, view);
+      return volume.setUse(move.isActive() ? Use.MOVING : Use.WAITING).setMoving(move.isActive()).setState(move.text());
     }
-    boolean leaves = !home.movesTo().isEmpty() && view.get(Table.NODE, home.nodeId()).filter(NodeFitness::drained).isPresent();
-    Optional<Task> blocked = running(home.name()).stream().filter(VolumeChecks::blocks).findFirst();
+    List<Task> running = running(home.name());
+    Optional<Task> blocked = running.stream().filter(VolumeChecks::blocks).findFirst();
     if (blocked.isPresent()) {
-      return volume.setState(blocked.get().getStatus().getErr());
+      return volume.setUse(Use.WAITING).setState(blocked.get().getStatus().getErr());
     }
-    if (!running(home.name()).isEmpty()) {
-      return volume.setMoving(leaves).setState(leaves ? "waits for its tasks to stop" : "in use");
+    if (!running.isEmpty()) {
+      return volume.setUse(running.stream().anyMatch(TaskStates::wanted) ? Use.IN_USE : Use.PENDING).setState("in use");
     }
     List<Task> waiting = tasks(home.name()).stream().filter(task -> TaskStates.wanted(task) && TaskStates.unassigned(task))
         .toList();
     if (waiting.isEmpty()) {
-      return volume.setState(leaves ? "moves to " + nameOf(home.movesTo()) + " with its next task" : "kept, no task");
+      return volume.setUse(Use.IDLE).setState("kept, no task");
     }
-    boolean comes = waiting.stream().anyMatch(task -> task.getStatus().getErr().isEmpty());
-    return volume.setMoving(leaves && comes)
-        .setState(comes ? "waits for its next task" : waiting.getFirst().getStatus().getErr());
-  }
-
-  private String nameOf(String nodeId) {
-    return NodeName.of(view.get(Table.NODE, nodeId), nodeId);
+    return waiting.stream().anyMatch(task -> task.getStatus().getErr().isEmpty())
+        ? volume.setUse(Use.PENDING).setState("waits for its next task")
+        : volume.setUse(Use.WAITING).setState(waiting.getFirst().getStatus().getErr());
   }
 }

@@ -18,7 +18,6 @@ import io.swarmd.controlapi.listing.Union;
 import io.swarmd.controlapi.named.NamedObjects;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Policy;
-import io.swarmd.model.data.SlotHome;
 import io.swarmd.model.feature.InternalRecord;
 import io.swarmd.model.id.ObjectId;
 import io.swarmd.model.reason.ReasonCode;
@@ -113,10 +112,7 @@ public final class Resources {
       if (request.hasPayload()) {
         changed.setPayload(request.getPayload());
       }
-      // Clients set and forget the home of a slot with this call.
-      if (SlotHome.of(changed.build()).isEmpty()) {
-        refuseInternal(stored);
-      }
+      refuseInternal(stored);
       changed.getMetaBuilder().setVersion(request.getResourceVersion());
       return UpdateResourceResponse.newBuilder().setResource(replace(tx, changed.build())).build();
     };

@@ -4,6 +4,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.model.data.Home;
+import io.swarmd.model.data.Replica;
 import io.swarmd.model.data.plan.GeneratedMounts;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -28,7 +29,9 @@ final class PreservedMounts {
     }
     GeneratedMounts mounts = new GeneratedMounts(request.getSpec(), stored, homes(request.getSpec(), view));
     boolean isEdited = request.hasKeepGeneratedMounts() && !request.getKeepGeneratedMounts().getValue();
-    return request.toBuilder().setSpec(isEdited ? mounts.edited() : mounts.preserved()).build();
+    ServiceSpec spec = isEdited ? mounts.edited() : mounts.preserved();
+    boolean isFromFile = request.getKeepGeneratedMounts().getValue();
+    return request.toBuilder().setSpec(isFromFile ? KeptRestrictions.in(spec, stored.get()) : spec).build();
   }
 
   static boolean isRollback(UpdateServiceRequest request) {
@@ -38,6 +41,6 @@ final class PreservedMounts {
   /** The volumes with a home whose names begin like the generated ones of this service. */
   static List<String> homes(ServiceSpec spec, StoreView view) {
     return view.byIdPrefix(Table.RESOURCE, Home.KIND + "." + spec.getAnnotations().getName() + ".").stream()
-        .flatMap(resource -> Home.of(resource).stream()).map(Home::name).toList();
+        .flatMap(resource -> Home.of(resource).stream()).map(Home::name).filter(name -> Replica.in(name).isEmpty()).toList();
   }
 }

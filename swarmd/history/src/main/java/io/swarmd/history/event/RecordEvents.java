@@ -12,9 +12,7 @@ import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.model.backup.RestoreTests;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.VolumeBackup;
-import io.swarmd.model.data.DataHome;
 import io.swarmd.model.data.Home;
-import io.swarmd.model.data.SlotHome;
 import io.swarmd.model.history.EventType;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.schedule.ExecRuns;
@@ -39,8 +37,6 @@ final class RecordEvents {
           .orElse(List.of());
       case Home.KIND -> before.flatMap(Home::of)
           .flatMap(old -> Home.of(after).flatMap(home -> volumeMove(old, home, view))).stream().toList();
-      case SlotHome.KIND -> before.flatMap(SlotHome::of)
-          .flatMap(old -> SlotHome.of(after).flatMap(home -> slotMove(old, home, view))).stream().toList();
       case SwarmBackupRecord.ID -> swarmBackups(SwarmBackupRecord.read(before), SwarmBackupRecord.read(Optional.of(after)));
       default -> ExecRuns.serviceId(after).flatMap(id -> service(id, view)).map(service -> commands(service, before, after))
           .orElse(List.of());
@@ -111,18 +107,13 @@ final class RecordEvents {
       String target = NodeName.of(view.get(Table.NODE, after.movesTo()), after.movesTo());
       return Optional.of(volume.event(EventType.BACKUP, Level.PROGRESS, "move to " + target + " requested"));
     }
-    if (!before.carrier().isEmpty() && after.nodeId().equals(before.movesTo()) && after.epoch().equals(before.epoch())) {
+    if (!before.moveId().isEmpty() && after.nodeId().equals(before.movesTo()) && after.epoch().equals(before.epoch())) {
       return Optional.of(volume.event(EventType.BACKUP, Level.OK, "moved from " + before.nodeName() + " to " + after.nodeName()));
     }
     return repinned(before, after).map(text -> volume.event(EventType.BACKUP, Level.PROGRESS, text));
   }
 
-  private static Optional<StoredEvent.Builder> slotMove(SlotHome before, SlotHome after, StoreView view) {
-    return repinned(before, after).flatMap(text -> service(after.serviceId(), view).map(service ->
-        service.on(before.nodeId()).event(EventType.BACKUP, Level.PROGRESS, "slot " + after.slot() + " " + text)));
-  }
-
-  private static Optional<String> repinned(DataHome before, DataHome after) {
+  private static Optional<String> repinned(Home before, Home after) {
     if (before.isForgotten() || before.nodeId().equals(after.nodeId())) {
       return Optional.empty();
     }

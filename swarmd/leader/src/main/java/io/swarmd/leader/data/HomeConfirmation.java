@@ -1,6 +1,5 @@
 package io.swarmd.leader.data;
 
-import static io.swarmd.api.v1.VolumeClaim.State.CONFIRMED;
 import static io.swarmd.api.v1.VolumeClaim.State.NEW;
 
 import io.swarmd.api.Node;
@@ -10,15 +9,13 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.LocalVolumesCall;
 import io.swarmd.api.v1.NodeVolumes;
+import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.controlapi.data.VolumeNodes;
-import io.swarmd.model.data.DataHome;
 import io.swarmd.model.data.Home;
 import io.swarmd.model.data.HomeData;
-import io.swarmd.model.data.SlotHome;
 import io.swarmd.model.data.VolumeChecks;
 import io.swarmd.store.Change;
-import io.swarmd.store.Index;
 import io.swarmd.store.Interest;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
@@ -27,7 +24,6 @@ import io.swarmd.store.control.AsyncCall;
 import io.swarmd.store.control.CallPolicy;
 import io.swarmd.store.control.Reconciler;
 import io.swarmd.store.data.Homes;
-import io.swarmd.store.data.PinnedVolume;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -42,7 +38,7 @@ import java.util.stream.Collectors;
  * Confirms the homes of volumes: has the node of a new one stamp its volume, and verifies those of a restored swarm against all
  * nodes (docs/reference/orchestration/volume-identity.md).
  */
-final class HomeConfirmation extends Reconciler<HomeConfirmation.Key> {
+final class HomeConfirmation extends Reconciler<String> {
   static final String NAME = "volume-identities";
 
   private static final CallPolicy NODE_CALL = CallPolicy.withTimeout(Duration.ofSeconds(15));
@@ -53,16 +49,14 @@ final class HomeConfirmation extends Reconciler<HomeConfirmation.Key> {
   /** For the homes of one node. With hundreds at once, all would time out, and be repeated for ever. */
   private static final int MAX_QUERIES = 8;
 
-  record Key(String volume, String homeId) {}
-
   /** @param home a response counts only for this version */
-  private record Query(Resource home, String nodeId, AsyncCall<Map<String, NodeVolumes>> call) {}
+  private record Query(Home home, String nodeId, AsyncCall<Map<String, NodeVolumes>> call) {}
 
   private final VolumeNodes nodes;
-  private final Map<Key, Query> queries = new HashMap<>();
-  private final Set<Key> unconfirmed = new LinkedHashSet<>();
+  private final Map<String, Query> queries = new HashMap<>();
+  private final Set<String> unconfirmed = new LinkedHashSet<>();
   /** By node, the homes that wait for one of its queries to end. */
-  private final Map<String, Set<Key>> waiting = new HashMap<>();
+  private final Map<String, Set<String>> waiting = new HashMap<>();
 
   HomeConfirmation(VolumeNodes nodes) {
     this.nodes = nodes;
@@ -81,10 +75,11 @@ final class HomeConfirmation extends Reconciler<HomeConfirmation.Key> {
   @Override
   public boolean isWokenBy(Change<?> change, StoreView after) {
     return switch (change.object()) {
-      case Task task -> (isPrepared(task) || VolumeChecks.blocks(task) || !task.getCopyFromNodeId().isEmpty())
-          && !PinnedVolume.of(task, after).stream().allMatch(volume -> volume.isIn(CONFIRMED));
-      case Resource resource -> DataHome.of(resource).isPresent();
-      case Node node -> !(change instanceof Change.Updated<?> updated) || canBeAsked((Node) updated.old()) != canBeAsked(node);
+      case Task task -> (isPrepared(task) || VolumeChecks.blocks(task))
+          && !Homes.of(task, after).stream().allMatch(Home::isConfirmed);
+      case Resource resource -> Home.of(resource).isPresent();
+      case Node node -> !(change instanceof Change.Updated<?> updated) || canBeAsked((Node) updated.old()) != canBeAsked(node)
+          || ((Node) updated.old()).getDescription().getRelease() != node.getDescription().getRelease();
       default -> false;
     };
   }
@@ -104,61 +99,61 @@ final class HomeConfirmation extends Reconciler<HomeConfirmation.Key> {
     queries.clear();
     unconfirmed.clear();
     waiting.clear();
-    enqueueAll(PinnedVolume.all(view));
+    enqueueAll(Homes.all(view));
   }
 
-  private void enqueueAll(List<PinnedVolume> volumes) {
-    volumes.forEach(volume -> enqueue(key(volume)));
-  }
-
-  private static Key key(PinnedVolume volume) {
-    return new Key(volume.name(), volume.home().id());
+  private void enqueueAll(List<Home> volumes) {
+    volumes.forEach(volume -> enqueue(volume.name()));
   }
 
   @Override
   protected void changed(Change<?> change, StoreView after, Instant now) {
     if (isWokenBy(change, after)) {
       switch (change.object()) {
-        case Task task -> enqueueAll(PinnedVolume.of(task, after));
-        case Resource resource -> enqueueAll(PinnedVolume.in(resource, after));
+        case Task task -> enqueueAll(Homes.of(task, after));
+        case Resource resource -> enqueueAll(Home.of(resource).stream().toList());
         default -> unconfirmed.forEach(this::enqueue);
       }
     }
   }
 
   @Override
-  protected void reconcile(Key key, StoreView view, Instant now) {
-    // A copy in progress would lack the stamp, so such a volume is stamped where it ends up.
-    Optional<PinnedVolume> found = PinnedVolume.find(key.volume(), key.homeId(), view)
-        .filter(volume -> !volume.isIn(CONFIRMED) && !(volume.isIn(NEW) && volume.isCarried(view)));
-    if (queries.containsKey(key) && !found.map(PinnedVolume::stored).equals(Optional.of(queries.get(key).home()))) {
+  protected void reconcile(String key, StoreView view, Instant now) {
+    Optional<Home> found = Homes.named(key, view).filter(HomeConfirmation::isDue);
+    if (queries.containsKey(key) && !found.equals(Optional.of(queries.get(key).home()))) {
       end(key).call().cancel();
     }
     if (found.isEmpty()) {
       unconfirmed.remove(key);
       return;
     }
-    PinnedVolume volume = found.get();
+    Home volume = found.get();
     unconfirmed.add(key);
-    if (view.get(Table.NODE, volume.home().nodeId()).isEmpty() && !volume.data().obstacle().isEmpty()) {
+    if (view.get(Table.NODE, volume.nodeId()).isEmpty() && !volume.data().obstacle().isEmpty()) {
       // Nothing would ever update its advice, which may be to start or remove that node.
-      write(key, new Unit(key.homeId() + " " + key.volume(),
-          List.of(new Unit.Update<>(Table.RESOURCE, volume.with(blocked(volume, ""))))));
+      write(key, new Unit(volume.id(), Homes.putting(volume.with(blocked(volume, "")), view)));
     } else if (!queries.containsKey(key)) {
       ask(volume, view, now);
     } else if (!queries.get(key).call().isRunning()) {
       Map<String, NodeVolumes> responses = end(key).call().result().orElseThrow().fold(all -> all, _ -> Map.of());
-      HomeData next = volume.isIn(NEW) ? adopted(volume, responses, view, now) : verified(volume, responses, view, now);
+      HomeData next = isNew(volume) ? adopted(volume, responses, view, now) : verified(volume, responses, view, now);
       if (!next.equals(volume.data())) {
-        write(key, new Unit(key.homeId() + " " + key.volume(), List.of(
-            new Unit.Require("no copy has begun", head -> !volume.isIn(NEW) || !volume.isCarried(head)),
-            new Unit.Update<>(Table.RESOURCE, volume.with(next)))));
+        write(key, new Unit(volume.id(), Homes.putting(volume.with(next), view)));
       }
     }
   }
 
+  /** A copy in progress would lack the stamp, so such a volume is stamped where it ends up. */
+  private static boolean isDue(Home home) {
+    return home.hasFiles() && !home.isForgotten() && !home.isConfirmed() && !(isNew(home) && !home.moveId().isEmpty());
+  }
+
+  private static boolean isNew(Home home) {
+    return home.data().state() == VolumeClaim.State.NEW;
+  }
+
   /** The homes that wait get their turn once half of the node's queries have ended. */
-  private Query end(Key key) {
+  private Query end(String key) {
     Query ended = queries.remove(key);
     if (waiting.containsKey(ended.nodeId()) && queriesOf(ended.nodeId()) <= MAX_QUERIES / 2) {
       waiting.remove(ended.nodeId()).forEach(this::enqueue);
@@ -170,26 +165,25 @@ final class HomeConfirmation extends Reconciler<HomeConfirmation.Key> {
     return queries.values().stream().filter(query -> query.nodeId().equals(nodeId)).count();
   }
 
-  private void ask(PinnedVolume volume, StoreView view, Instant now) {
-    String nodeId = volume.home().nodeId();
-    if (view.get(Table.NODE, nodeId).filter(HomeConfirmation::canBeAsked).isEmpty()) {
+  private void ask(Home volume, StoreView view, Instant now) {
+    String nodeId = volume.nodeId();
+    if (view.get(Table.NODE, nodeId).filter(node -> canBeAsked(node) && VolumeChecks.areMadeFor(volume, node)).isEmpty()) {
       return;
     }
     if (queriesOf(nodeId) >= MAX_QUERIES) {
-      waiting.computeIfAbsent(nodeId, _ -> new LinkedHashSet<>()).add(key(volume));
+      waiting.computeIfAbsent(nodeId, _ -> new LinkedHashSet<>()).add(volume.name());
       return;
     }
-    List<String> asked = volume.isIn(NEW) ? List.of(nodeId)
+    List<String> asked = isNew(volume) ? List.of(nodeId)
         : view.all(Table.NODE).stream().filter(HomeConfirmation::canBeAsked).map(Node::getId).toList();
-    LocalVolumesCall request = LocalVolumesCall.newBuilder().addNames(volume.name())
-        .setAdoptGeneration(volume.isIn(NEW) ? volume.data().generation() + 1 : 0).build();
-    Query query = new Query(volume.stored(), nodeId, newCall(key(volume), NODE_CALL));
-    queries.put(key(volume), query);
+    LocalVolumesCall request = LocalVolumesCall.newBuilder().addNames(volume.localName())
+        .setAdoptGeneration(isNew(volume) ? volume.data().generation() + 1 : 0).build();
+    Query query = new Query(volume, nodeId, newCall(volume.name(), NODE_CALL));
+    queries.put(volume.name(), query);
     query.call().start(now, () -> nodes.query(asked, request));
   }
 
-  private HomeData adopted(PinnedVolume volume, Map<String, NodeVolumes> responses, StoreView view, Instant now) {
-    DataHome home = volume.home();
+  private HomeData adopted(Home home, Map<String, NodeVolumes> responses, StoreView view, Instant now) {
     VolumeCopy copy = RestoredHomes.copy(home.nodeId(), responses);
     if (copy.hasStamp()) {
       return HomeData.confirmed(copy.getStamp().getIdentity(), copy.getStamp().getGeneration());
@@ -197,27 +191,27 @@ final class HomeConfirmation extends Reconciler<HomeConfirmation.Key> {
     String error = responses.containsKey(home.nodeId()) ? responses.get(home.nodeId()).getError() : "it does not respond";
     boolean taskWaits = Homes.tasksOn(home, view).stream().anyMatch(HomeConfirmation::isPrepared);
     if (taskWaits || !error.isEmpty()) {
-      enqueueAt(key(volume), now.plus(taskWaits ? QUICK_RETRY : RETRY));
+      enqueueAt(home.name(), now.plus(taskWaits ? QUICK_RETRY : RETRY));
     }
     if (!taskWaits || error.isEmpty()) {
-      return blocked(volume, "");
+      return blocked(home, "");
     }
     // The first reason stays: each write starts another attempt at once, and reasons may differ.
-    return !volume.data().obstacle().isEmpty() ? volume.data()
-        : blocked(volume, home.nodeName() + " cannot record the identity of volume " + volume.name() + ": " + error);
+    return !home.data().obstacle().isEmpty() ? home.data()
+        : blocked(home, home.nodeName() + " cannot record the identity of " + home.contents() + ": " + error);
   }
 
-  private HomeData verified(PinnedVolume volume, Map<String, NodeVolumes> responses, StoreView view, Instant now) {
-    enqueueAt(key(volume), now.plus(RETRY));
+  private HomeData verified(Home volume, Map<String, NodeVolumes> responses, StoreView view, Instant now) {
+    enqueueAt(volume.name(), now.plus(RETRY));
     List<Node> stamping = VolumeNodes.withEngines(view).stream().filter(VolumeChecks::areMadeBy).toList();
-    Set<String> unrelated = volume.home() instanceof Home ? Set.of()
-        : view.find(Index.RESOURCE_BY_KIND, Index.kindKey(SlotHome.KIND)).stream().filter(slot -> !slot.equals(volume.stored()))
-            .map(slot -> HomeData.ofSlot(slot, volume.name()).identity()).collect(Collectors.toSet());
-    return RestoredHomes.doubt(volume.claim(view), stamping, responses, unrelated).map(doubt -> blocked(volume, doubt))
+    Set<String> unrelated = Homes.all(view).stream().filter(other -> !other.name().equals(volume.name()))
+        .map(other -> other.data().identity()).filter(identity -> !identity.equals(volume.data().identity()))
+        .collect(Collectors.toSet());
+    return RestoredHomes.doubt(volume.claim(), stamping, responses, unrelated).map(doubt -> blocked(volume, doubt))
         .orElseGet(volume.data()::verified);
   }
 
-  private static HomeData blocked(PinnedVolume volume, String reason) {
+  private static HomeData blocked(Home volume, String reason) {
     return volume.data().blockedBy(reason.substring(0, Math.min(reason.length(), MAX_OBSTACLE_LENGTH)));
   }
 }

@@ -23,7 +23,7 @@ final class RestoredHomes {
    *
    * @param nodes all that stamp volumes
    * @param responses by node id; none for a node that is not connected
-   * @param unrelated the identities of other sticky slots, which may each have a volume of this name
+   * @param unrelated the identities of other homes, as replicas may each have a volume of this name
    */
   static Optional<String> doubt(VolumeClaim home, List<Node> nodes, Map<String, NodeVolumes> responses, Set<String> unrelated) {
     VolumeCopy own = copy(home.getNodeId(), responses);

@@ -7,6 +7,9 @@ import io.swarmd.api.v1.Evacuation.Cause;
 import io.swarmd.api.v1.EvacuationProgress;
 import io.swarmd.api.v1.TaskMove.Step;
 import io.swarmd.controlapi.plan.NodePlan;
+import io.swarmd.model.data.Home;
+import io.swarmd.model.data.Sticky;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.node.Evacuations;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
@@ -19,6 +22,10 @@ import io.swarmd.orchestrator.slot.Slots;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.data.HomeChoice;
+import io.swarmd.store.data.Homes;
+import io.swarmd.store.data.LinkedHomes;
+import io.swarmd.store.data.MoveState;
 import io.swarmd.store.image.SoleImages;
 import io.swarmd.store.image.SoleImages.SoleImage;
 import io.swarmd.store.move.TaskMoves;
@@ -52,6 +59,9 @@ final class RemainingWork {
     services.values().forEach(this::addService);
     if (!NodeFitness.down(node)) {
       images.forEach(this::addImage);
+    }
+    if (NodeFitness.drained(node)) {
+      LinkedHomes.on(node.getId(), view).forEach(this::addData);
     }
   }
 
@@ -118,6 +128,9 @@ final class RemainingWork {
     if (slot(next).anyMatch(task -> TaskVerdict.asReported(task).runs() || Completion.isFinal(task))) {
       return;
     }
+    if (Homes.of(next, view).stream().anyMatch(home -> !home.movesTo().isEmpty())) {
+      return;
+    }
     if (TaskMoves.isBlocked(next, view, now) || next.getWaitsForOthers()) {
       warnings.add(name + " is pending" + error(next));
     } else if (TaskStates.terminal(next)) {
@@ -159,6 +172,19 @@ final class RemainingWork {
 
   private static String error(Task task) {
     return task.getStatus().getErr().isEmpty() ? "" : ": " + TaskReason.of(task).shortText();
+  }
+
+  private void addData(LinkedHomes linked) {
+    for (Home home : linked.homes()) {
+      String name = VolumeNames.describe(home.name());
+      if (!home.movesTo().isEmpty()) {
+        waits.add(name + " " + MoveState.of(home, view).text());
+      } else if (linked.moveByThemselves() && Sticky.copies(node) && linked.ownTarget(new HomeChoice(view)).isPresent()) {
+        waits.add(name + " is about to move");
+      } else if (home.hasFiles()) {
+        warnings.add(name + " stays on " + NodeName.of(node));
+      }
+    }
   }
 
   private void addImage(SoleImage sole) {

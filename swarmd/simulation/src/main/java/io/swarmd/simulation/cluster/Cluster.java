@@ -142,7 +142,7 @@ public class Cluster implements Managers {
     SimulatedWorker worker = new SimulatedWorker(environment, nodeId, machines.describe(nodeId),
         new SimulatedConnections(environment, network, this, nodeId, keys -> observer.keysReceived(nodeId, keys)),
         disks.on(nodeId), observer);
-    worker.machine().data().setRemoteReader(volumeCalls::read);
+    worker.machine().data().setRemoteReader(move -> volumeCalls.read(worker.nodeId(), move));
     worker.machine().fetchImagesBy(task -> images.fetch(nodeId, task));
     workers.add(worker);
     return worker;

@@ -1,29 +1,22 @@
 package io.swarmd.simulation.cluster;
 
 import io.grpc.Status;
-import io.swarmd.api.Mount;
-import io.swarmd.api.Task;
+import io.swarmd.api.v1.IncomingMove;
 import io.swarmd.api.v1.NodeVolumes;
-import io.swarmd.api.v1.SlotVolume;
+import io.swarmd.api.v1.ReadVolumeRequest;
 import io.swarmd.api.v1.VolumeCall;
 import io.swarmd.controlapi.data.VolumeNodes;
 import io.swarmd.dispatcher.connection.NodeRpc;
+import io.swarmd.dispatcher.data.VolumeMovesService;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
-import io.swarmd.model.data.SlotVolumes;
-import io.swarmd.model.task.TaskStates;
 import io.swarmd.simulation.machine.SimulatedMachine;
 import io.swarmd.simulation.machine.SlotData;
 import io.swarmd.simulation.network.Network;
-import io.swarmd.store.StoreView;
-import io.swarmd.store.Table;
-import io.swarmd.store.data.Homes;
-import io.swarmd.store.data.PinnedVolume;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 
 /** Carries calls about local volumes to the machines whose agents run. */
 final class VolumeCalls {
@@ -56,26 +49,17 @@ final class VolumeCalls {
     });
   }
 
-  /** Reads what a task copies. Any manager adds the claims, so they may be outdated. */
-  CompletableFuture<SlotData.Contents> read(Task task) {
-    String source = task.getCopyFromNodeId();
-    Optional<List<VolumeCall>> calls = managers.stream().flatMap(manager -> manager.store().stream()).findFirst()
-        .flatMap(store -> calls(task, store.view()));
-    return network.call(task.getNodeId(), source, () -> machine(source).flatMap(machine -> calls
-            .filter(all -> all.stream().noneMatch(call -> machine.uses(call.getVolume().getName()))).map(machine.data()::send))
-        .orElseGet(() -> CompletableFuture.failedFuture(Status.UNAVAILABLE.asRuntimeException())));
+  /** Reads what moves to a node. Any manager adds the claim, so it may be outdated. */
+  CompletableFuture<SlotData.Contents> read(String nodeId, IncomingMove move) {
+    ReadVolumeRequest request = ReadVolumeRequest.newBuilder().setHome(move.getHome()).setMoveId(move.getMoveId()).build();
+    return CompletableFuture.completedFuture(managers.stream().flatMap(manager -> manager.store().stream()).findFirst())
+        .thenApply(store -> VolumeMovesService.callFor(request, nodeId, store.orElseThrow().view()))
+        .thenCompose(call -> network.call(nodeId, call.getClaim().getNodeId(), () -> send(call)));
   }
 
-  /** Empty if the copy no longer counts. */
-  private static Optional<List<VolumeCall>> calls(Task task, StoreView view) {
-    List<Mount> mounts = task.getSpec().getContainer().getMountsList();
-    List<Integer> copied = IntStream.range(0, mounts.size()).filter(at -> SlotVolumes.copies(task, at)).boxed().toList();
-    if (view.get(Table.TASK, task.getId()).filter(TaskStates::wanted).isEmpty()
-        || copied.stream().anyMatch(at -> Homes.copiedData(task, mounts.get(at), view).isEmpty())) {
-      return Optional.empty();
-    }
-    return Optional.of(copied.stream().flatMap(at -> PinnedVolume.of(task, at, view).stream())
-        .map(volume -> VolumeCall.newBuilder().setVolume(SlotVolume.newBuilder().setName(volume.name()))
-            .setClaim(volume.claim(view)).setReceiverName(task.getNodeId()).build()).toList());
+  private CompletableFuture<SlotData.Contents> send(VolumeCall call) {
+    return machine(call.getClaim().getNodeId()).filter(machine -> !machine.uses(call.getVolume().getName()))
+        .map(machine -> machine.data().send(call))
+        .orElseGet(() -> CompletableFuture.failedFuture(Status.UNAVAILABLE.asRuntimeException()));
   }
 }

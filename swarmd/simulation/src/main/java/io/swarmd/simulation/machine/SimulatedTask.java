@@ -9,11 +9,8 @@ import io.swarmd.api.v1.CountedRequests;
 import io.swarmd.api.v1.TaskCounters;
 import io.swarmd.model.data.VolumeWriter;
 import io.swarmd.model.rollout.ErrorCounters;
-import io.swarmd.store.data.Homes;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /** A task on a machine. All its controllers share this object. */
@@ -21,8 +18,6 @@ public final class SimulatedTask implements TaskController {
 
   /** The error of a task that ended when its machine lost power. */
   public static final String ENDED_WITH_MACHINE = "the task does not run here any more";
-
-  private static final Duration MAX_COPY_TIME = Duration.ofSeconds(10);
 
   private enum Phase { NEW, PREPARED, RUNNING, ENDED }
 
@@ -62,7 +57,7 @@ public final class SimulatedTask implements TaskController {
   }
 
   boolean runsWith(String volume) {
-    return isRunning() && Homes.mountedBy(task).contains(volume);
+    return isRunning() && machine.data().volumesOf(task).contains(volume);
   }
 
   @Override
@@ -105,28 +100,9 @@ public final class SimulatedTask implements TaskController {
     if (preparing.isEmpty()) {
       CompletableFuture<Void> prepared = new CompletableFuture<>();
       preparing = Optional.of(prepared);
-      if (task.getCopyFromNodeId().isEmpty()) {
-        machine.runLater(machine.behavior().prepare(), () -> finishPreparing(prepared));
-      } else {
-        CompletableFuture<SlotData.Contents> copy = machine.data().beginCopy(task);
-        machine.runLater(MAX_COPY_TIME, () -> finishCopying(prepared, copy));
-      }
+      machine.runLater(machine.behavior().prepare(), () -> finishPreparing(prepared));
     }
     return preparing.get().copy();
-  }
-
-  private void finishCopying(CompletableFuture<Void> prepared, CompletableFuture<SlotData.Contents> copy) {
-    if (phase != Phase.NEW || preparing.filter(prepared::equals).isEmpty()) {
-      return;
-    }
-    if (copy.state() == Future.State.SUCCESS && !machine.data().hasOtherData(task)
-        && !machine.chance(machine.behavior().failTransiently())) {
-      machine.data().endCopy(task, copy.resultNow());
-      finishPreparing(prepared);
-    } else {
-      preparing = Optional.empty();
-      prepared.completeExceptionally(new TemporaryFailure("the copy of its volumes broke off"));
-    }
   }
 
   private void finishPreparing(CompletableFuture<Void> prepared) {
@@ -284,6 +260,12 @@ public final class SimulatedTask implements TaskController {
     phase = Phase.ENDED;
     machine.forget(task.getId());
     return done();
+  }
+
+  @Override
+  public Optional<ContainerStatus> containerStatus() {
+    return machine.data().anonymousVolume(task).filter(_ -> runs > 0)
+        .map(volume -> ContainerStatus.newBuilder().addAnonymousVolumes(volume.toString()).build());
   }
 
   @Override

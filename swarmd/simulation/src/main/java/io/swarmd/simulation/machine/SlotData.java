@@ -2,17 +2,19 @@ package io.swarmd.simulation.machine;
 
 import io.swarmd.agent.data.VolumeGuard;
 import io.swarmd.agent.data.VolumeStamps;
-import io.swarmd.api.Mount;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.HostPath;
+import io.swarmd.api.v1.IncomingMove;
 import io.swarmd.api.v1.LocalVolumesCall;
+import io.swarmd.api.v1.MoveProgress;
 import io.swarmd.api.v1.NodeVolumes;
 import io.swarmd.api.v1.VolumeCall;
 import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.api.v1.VolumeStamp;
-import io.swarmd.model.data.SlotHome;
-import io.swarmd.model.data.SlotVolumes;
+import io.swarmd.model.data.AnonymousVolume;
 import io.swarmd.model.data.Sticky;
 import io.swarmd.model.data.VolumeNames;
+import io.swarmd.model.digest.Sha256;
 import io.swarmd.simulation.observe.Observer;
 import io.swarmd.store.data.Homes;
 import java.io.IOException;
@@ -22,25 +24,25 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The data of sticky slots and the named volumes on one machine. Each is a count of writes: a task's start and its end. */
+/** The volumes and directories on one machine. Each is a count of writes: a task's start and its end. */
 public final class SlotData implements VolumeStamps {
-  /** The value of an incomplete copy. No task can increment it to a valid value. */
-  private static final long TORN = Long.MIN_VALUE / 2;
-
   /** What a source sends. */
-  public record Contents(Map<String, Long> writes, Map<String, VolumeStamp> stamps) {}
+  public record Contents(long writes, Optional<VolumeStamp> stamp) {}
 
   private final Map<String, Long> writes = new TreeMap<>();
   private final Map<String, VolumeStamp> stamps = new HashMap<>();
   private final String nodeId;
   private final Observer observer;
   private VolumeGuard guard;
-  private Function<Task, CompletableFuture<Contents>> remoteReader = _ -> new CompletableFuture<>();
+  private Function<IncomingMove, CompletableFuture<Contents>> remoteReader = _ -> new CompletableFuture<>();
+  /** By the name of the data. */
+  private final Map<String, Incoming> incoming = new HashMap<>();
+  private Function<Task, Optional<String>> imageVolumes = _ -> Optional.empty();
   private int identities;
 
   SlotData(String nodeId, Observer observer) {
@@ -55,10 +57,11 @@ public final class SlotData implements VolumeStamps {
 
   void agentStarted() {
     guard = newGuard();
+    incoming.clear();
   }
 
-  /** @param reader reads the data that a task copies; may fail or never complete */
-  public void setRemoteReader(Function<Task, CompletableFuture<Contents>> reader) {
+  /** @param reader reads the data that moves here; may fail or never complete */
+  public void setRemoteReader(Function<IncomingMove, CompletableFuture<Contents>> reader) {
     remoteReader = reader;
   }
 
@@ -66,12 +69,7 @@ public final class SlotData implements VolumeStamps {
     return guard;
   }
 
-  /** The write count of the task's slot on this machine. */
-  public long of(Task task) {
-    return writes.getOrDefault(slot(task), 0L);
-  }
-
-  /** The writes of each slot and volume. */
+  /** The writes of each volume and directory. */
   public Map<String, Long> all() {
     return new TreeMap<>(writes);
   }
@@ -88,7 +86,7 @@ public final class SlotData implements VolumeStamps {
 
   @Override
   public boolean exists(String volume) {
-    return writes.getOrDefault(volume, TORN) != TORN;
+    return writes.containsKey(volume);
   }
 
   @Override
@@ -101,14 +99,28 @@ public final class SlotData implements VolumeStamps {
     stamps.put(volume, stamp);
   }
 
+  /** @param paths the {@code VOLUME} of a task's image */
+  public void setImageVolumes(Function<Task, Optional<String>> paths) {
+    imageVolumes = paths;
+  }
+
+  /** The one that this machine keeps for the task's slot, unless the task names another. */
+  Optional<AnonymousVolume> anonymousVolume(Task task) {
+    return imageVolumes.apply(task).filter(path -> task.getSpec().getContainer().getMountsList().stream()
+            .noneMatch(mount -> mount.getTarget().equals(path) && !mount.getSource().isEmpty()))
+        .map(path -> new AnonymousVolume(Sha256.hex(nodeId + task.getServiceId() + task.getSlot()), path));
+  }
+
+  List<String> volumesOf(Task task) {
+    return Stream.concat(Homes.mountedBy(task).stream(), anonymousVolume(task).map(AnonymousVolume::name).stream()).toList();
+  }
+
   void write(Task task, boolean starts) {
-    for (String volume : Homes.mountedBy(task)) {
+    for (String volume : volumesOf(task)) {
       observer.volumeWritten(task, volume, nodeId, writes.merge(volume, 1L, Long::sum) - 1, starts);
     }
     if (Sticky.of(task.getServiceAnnotations()) != Sticky.OFF) {
-      long found = of(task);
-      writes.put(slot(task), found + 1);
-      observer.taskWrites(task, nodeId, found, starts);
+      observer.stickyTaskRuns(task, nodeId, starts);
     }
   }
 
@@ -121,59 +133,48 @@ public final class SlotData implements VolumeStamps {
   /** @param inUse whether a task runs with a volume */
   NodeVolumes list(LocalVolumesCall call, Predicate<String> inUse) throws IOException {
     NodeVolumes.Builder response = NodeVolumes.newBuilder();
+    if (call.hasReceive()) {
+      return response.setMove(receive(call.getReceive(), inUse)).build();
+    }
     for (String name : call.getNamesList()) {
       if (call.getAdoptGeneration() > 0) {
         guard.adopt(name, call.getAdoptGeneration());
       }
-      guard.find(name).ifPresent(copy -> response.addVolumes(copy.toBuilder().setInUse(inUse.test(name))));
+      guard.find(name).ifPresent(copy ->
+          response.addVolumes(copy.toBuilder().setInUse(inUse.test(name)).setEmpty(writes.get(name) == 0)));
     }
+    call.getPathsList().forEach(name -> response.addPathsBuilder().setName(name)
+        .setState(writes.getOrDefault(name, 0L) > 0 ? HostPath.State.CONTENT : HostPath.State.EMPTY));
     return response.build();
   }
 
-  /** @param calls for the copied volumes that have a home */
-  public CompletableFuture<Contents> send(List<VolumeCall> calls) {
+  public CompletableFuture<Contents> send(VolumeCall call) {
+    String name = call.getVolume().getName();
     try {
-      for (VolumeCall call : calls) {
-        guard.require(call.getClaim());
-        guard.markSent(call);
-      }
-      return CompletableFuture.completedFuture(new Contents(all(), Map.copyOf(stamps)));
+      guard.require(call.getClaim());
+      guard.markSent(call);
+      return CompletableFuture.completedFuture(new Contents(writes.getOrDefault(name, 0L), read(name)));
     } catch (IOException refused) {
       return CompletableFuture.failedFuture(refused);
     }
   }
 
-  /** Discards local data without a stamp immediately. Returns the source's data at the time of the request. */
-  CompletableFuture<Contents> beginCopy(Task task) {
-    if (hasOtherData(task)) {
-      return CompletableFuture.failedFuture(new IOException("this node has other data under that name"));
+  private record Incoming(String moveId, CompletableFuture<Contents> contents) {}
+
+  /** A copy that has not ended by the next request begins again, as one does after a failure. */
+  private MoveProgress receive(IncomingMove move, Predicate<String> inUse) {
+    String name = VolumeNames.local(move.getHome());
+    if (inUse.test(name) || read(name).filter(stamp -> stamp.getState() == VolumeStamp.State.ACTIVE).isPresent()) {
+      return MoveProgress.newBuilder().setError("this node has other data under that name").build();
     }
-    copied(task).filter(name -> !stamps.containsKey(name)).forEach(name -> writes.put(name, TORN));
-    return remoteReader.apply(task);
-  }
-
-  boolean hasOtherData(Task task) {
-    return copied(task).flatMap(name -> read(name).stream()).anyMatch(stamp -> stamp.getState() == VolumeStamp.State.ACTIVE);
-  }
-
-  void endCopy(Task task, Contents source) {
-    for (String name : copied(task).toList()) {
-      remove(name);
-      put(name, source.writes().getOrDefault(name, 0L));
-      if (source.stamps().containsKey(name)) {
-        write(name, VolumeGuard.received(source.stamps().get(name)));
-      }
+    Incoming copy = incoming.remove(name);
+    if (copy == null || !copy.moveId().equals(move.getMoveId()) || copy.contents().state() != Future.State.SUCCESS) {
+      incoming.put(name, new Incoming(move.getMoveId(), remoteReader.apply(move)));
+      return MoveProgress.getDefaultInstance();
     }
-  }
-
-  private static Stream<String> copied(Task task) {
-    List<Mount> mounts = task.getSpec().getContainer().getMountsList();
-    return Stream.concat(Stream.of(slot(task)), IntStream.range(0, mounts.size()).filter(at -> SlotVolumes.copies(task, at))
-        .mapToObj(at -> VolumeNames.mounted(mounts.get(at), task.getServiceAnnotations(), task.getSlot()))
-        .flatMap(Optional::stream));
-  }
-
-  private static String slot(Task task) {
-    return SlotHome.id(task.getServiceId(), task.getSlot());
+    remove(name);
+    put(name, copy.contents().resultNow().writes());
+    copy.contents().resultNow().stamp().map(VolumeGuard::received).ifPresent(stamp -> write(name, stamp));
+    return MoveProgress.newBuilder().setDone(true).build();
   }
 }

@@ -37,15 +37,10 @@ public interface Observer {
   /** A running task has ended: by itself, because it was stopped, or with its machine. */
   default void taskEnds(Task task, String nodeId) {}
 
-  /**
-   * A task of a sticky slot has written to the slot's data on its machine.
-   *
-   * @param found how many writes that data had before
-   * @param starts whether this is its first write; otherwise it is its last
-   */
-  default void taskWrites(Task task, String nodeId, long found, boolean starts) {}
+  /** A task of a sticky slot has started or ended on a machine. */
+  default void stickyTaskRuns(Task task, String nodeId, boolean starts) {}
 
-  /** The same for a volume that the task mounts by its name. */
+  /** A task has written to a volume, which had {@code found} writes before, when it started or else when it ended. */
   default void volumeWritten(Task task, String volume, String nodeId, long found, boolean starts) {}
 
   /** A leader has sent the command of a scheduled job to a task. */

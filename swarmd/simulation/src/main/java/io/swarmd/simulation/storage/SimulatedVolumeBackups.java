@@ -20,6 +20,7 @@ import io.swarmd.model.backup.SnapshotHistory;
 import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.data.VolumeChecks;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -198,8 +199,8 @@ public final class SimulatedVolumeBackups implements BackupNodes, SnapshotLister
     if (call.hasImage() || run.getIsTest()) {
       return Optional.empty();
     }
-    if (VolumeBackup.holdsTasks(run) && (VolumeBackup.isRestore(run) ? disks.isInUse(run.getNodeId(), call.getVolume())
-        : disks.isWritten(run.getNodeId(), call.getVolume()))) {
+    if (VolumeBackup.holdsTasks(run) && (VolumeBackup.isRestore(run) ? disks.isInUse(run.getNodeId(), localName(call))
+        : disks.isWritten(run.getNodeId(), localName(call)))) {
       return Optional.of("a container runs with the volume");
     }
     return switch (run.getStep()) {
@@ -225,7 +226,7 @@ public final class SimulatedVolumeBackups implements BackupNodes, SnapshotLister
       return VolumeStepAnswer.newBuilder().setTest(testResult).build();
     }
     VolumeRun run = call.getRun();
-    Data data = disks.read(run.getNodeId(), call.getVolume()).orElse(Data.EMPTY);
+    Data data = disks.read(run.getNodeId(), localName(call)).orElse(Data.EMPTY);
     switch (run.getStep()) {
       case CHECK -> {
         if (BackupLabels.stopsTasks(run.getPlan())) {
@@ -235,7 +236,7 @@ public final class SimulatedVolumeBackups implements BackupNodes, SnapshotLister
       case SAVE -> add(call.getTarget(), SnapshotTags.backup(call, data.stamp()), data.content());
       case FETCH -> disks.write(run.getNodeId(), run.getSpare(), new Data(contents.get(run.getSnapshot()), Optional.empty()));
       case SWAP -> {
-        return swap(call.getVolume(), run, data);
+        return swap(localName(call), run, data);
       }
       case TIDY -> {
         return tidy(call);
@@ -310,5 +311,9 @@ public final class SimulatedVolumeBackups implements BackupNodes, SnapshotLister
       }
     });
     return response;
+  }
+
+  private static String localName(VolumeStepCall call) {
+    return VolumeNames.local(call.getVolume());
   }
 }

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,15 +39,22 @@ class VolumeAdviceTest extends AdvisedSwarm {
   }
 
   @Test
-  void dataWithoutAHome() {
+  void severalCopies() {
     create("files", "--mount type=volume,source=loose,target=/data");
     String nodeId = liveTasks("files").getFirst().getNodeId();
+    Home contested = Home.undecided("files.1@loose").on(nodeId, nodeId).withContested(true);
+    store().update(tx -> {
+      tx.delete(Table.RESOURCE, Home.id("loose"));
+      return tx.create(Table.RESOURCE, contested.resource(Optional.empty()));
+    });
 
     // These managers cannot ask the node for the volume, so the command would ask the user.
-    swarmctl(awaitAdvice(NextStep.PIN_DATA, "loose", nodeId).replaceFirst(".*swarmctl ", "") + " --force");
+    swarmctl(awaitAdvice(NextStep.CHOOSE_DATA, "loose", "NODE").replaceFirst(".*swarmctl ", "").replace("NODE", nodeId)
+        + " --force");
 
     advance(5);
     assertThat(Homes.named("loose", store().view()).orElseThrow().nodeId()).isEqualTo(nodeId);
+    assertThat(Homes.named(contested.name(), store().view())).isEmpty();
     assertThat(status("loose").getNextStep()).isEmpty();
   }
 

@@ -64,8 +64,8 @@ public final class Checks implements Observer {
   }
 
   @Override
-  public void taskWrites(Task task, String nodeId, long found, boolean starts) {
-    commits.sticky().written(task, nodeId, found, starts);
+  public void stickyTaskRuns(Task task, String nodeId, boolean starts) {
+    commits.sticky().ran(task, nodeId, starts);
   }
 
   @Override

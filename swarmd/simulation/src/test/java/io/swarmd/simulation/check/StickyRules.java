@@ -1,13 +1,12 @@
 package io.swarmd.simulation.check;
 
 import io.swarmd.api.Node;
-import io.swarmd.api.NodeSpec.Availability;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.data.Home;
-import io.swarmd.model.data.SlotHome;
+import io.swarmd.model.data.Replica;
 import io.swarmd.model.data.Sticky;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
@@ -19,20 +18,19 @@ import io.swarmd.store.data.Homes;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Checks on the machines that a sticky slot never has two writers, and that no task starts on data that lacks a write
- * (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.3 and 24.4). A slot is reset when it is unpinned or its
- * label is removed. The same holds for a volume with a home, which tasks of different services or slots may write to
- * concurrently.
+ * Checks on the machines that the data of a home never has two writers in one slot, and that no task starts on data that lacks a
+ * write (docs/reference/orchestration/homes.md). A home is reset when it is unpinned or deleted.
  */
 public final class StickyRules {
 
-  /** A slot since its last reset. */
+  /** A home since its last reset. */
   private static final class Generation {
     /** The tasks that were assigned in this time. */
     private final Set<String> tasks = new HashSet<>();
@@ -52,28 +50,23 @@ public final class StickyRules {
 
   void check(ChangeSet committed) {
     for (Change<?> change : committed.changes()) {
-      checkVolumes(change, committed.after());
-      switch (change.object()) {
-        case Task task when change instanceof Change.Updated<?> updated && TaskStates.unassigned((Task) updated.old())
-            && TaskStates.onAgent(task) && Sticky.isOn(committed.after().get(Table.SERVICE, task.getServiceId())) ->
-            slots.computeIfAbsent(slot(task), id -> new Generation()).tasks.add(task.getId());
-        case Resource home when SlotHome.of(home).filter(SlotHome::isForgotten).isPresent() -> slots.remove(home.getId());
-        case Service service when !Sticky.isOn(service.getSpec()) ->
-            slots.keySet().removeIf(slot -> slot.startsWith(SlotHome.prefix(service.getId())));
-        default -> { }
+      if (change.object() instanceof Resource stored && isReset(stored, change)) {
+        slots.remove(stored.getId());
+      }
+    }
+    for (Change<?> change : committed.changes()) {
+      if (change instanceof Change.Updated<?>(var _, Task task, Task old) && TaskStates.unassigned(old)
+          && TaskStates.onAgent(task)) {
+        Homes.of(task, committed.after())
+            .forEach(home -> slots.computeIfAbsent(home.id(), _ -> new Generation()).tasks.add(task.getId()));
       }
     }
   }
 
-  private void checkVolumes(Change<?> change, StoreView after) {
-    if (change instanceof Change.Updated<?>(var _, Task task, Task old) && TaskStates.unassigned(old)
-        && TaskStates.onAgent(task)) {
-      Homes.of(task, after).forEach(home -> slots.computeIfAbsent(home.id(), id -> new Generation()).tasks.add(task.getId()));
-    } else if (change.object() instanceof Resource home && Home.of(home).isPresent() && (change instanceof Change.Deleted<?>
-        || change instanceof Change.Updated<?>(var _, var _, Resource old)
-            && !Home.dataId(old).equals(Home.dataId(home)))) {
-      slots.remove(home.getId());
-    }
+  private static boolean isReset(Resource stored, Change<?> change) {
+    return Home.of(stored).isPresent() && (change instanceof Change.Deleted<?>
+        || (change instanceof Change.Updated<?>(var _, var _, Resource old)
+            && !Home.of(old).orElseThrow().epoch().equals(Home.of(stored).orElseThrow().epoch())));
   }
 
   /** Changes were missed, and one of them may have unpinned a slot. */
@@ -81,13 +74,14 @@ public final class StickyRules {
     slots.clear();
   }
 
-  void written(Task task, String nodeId, long found, boolean starts) {
-    written(slot(task), "", task, nodeId, found, starts);
+  /** A sticky slot without files has no writes to count. */
+  void ran(Task task, String nodeId, boolean starts) {
+    String id = Home.id(Replica.of(task).home(""));
+    written(id, "", task, nodeId, Optional.ofNullable(slots.get(id)).flatMap(life -> life.writes).orElse(0L), starts);
   }
 
   void volumeWritten(Task task, String volume, String nodeId, long found, boolean starts) {
-    written(Home.id(volume), task.getServiceAnnotations().getName() + "." + task.getSlot() + ".", task, nodeId, found,
-        starts);
+    written(Home.id(volume), task.getServiceAnnotations().getName() + "." + task.getSlot() + ".", task, nodeId, found, starts);
   }
 
   /** @param place must be unique among writers */
@@ -125,47 +119,36 @@ public final class StickyRules {
 
   /**
    * Components other than the orchestrator request a sticky task to stop where they would terminate any other task
-   * (docs/reference/orchestration/sticky-slots-and-volume-homes.md, 24.3.3).
+   * (docs/reference/orchestration/homes.md).
    */
   static boolean mayBeStopped(Task old, Task task, Set<String> by) {
     return TaskStates.onAgent(old) && (task.getDesiredState() == TaskState.REMOVE ? by.contains("control-api")
         : task.getDesiredState() == TaskState.SHUTDOWN
-            && (by.contains("constraint-enforcer") || by.contains("volume-enforcer") || by.contains("slot-homes")));
+            && (by.contains("constraint-enforcer") || by.contains("volume-enforcer")));
   }
 
   /** The eligible nodes for an unassigned task. */
   static Collection<Node> nodes(StoreView view, Service service, Task task) {
     Sticky mode = Sticky.of(service.getSpec());
-    Optional<String> homeId = SlotHome.nodeWithData(view.get(Table.RESOURCE, slot(task)));
-    Optional<Node> home = homeId.flatMap(id -> view.get(Table.NODE, id));
-    boolean leaves = mode == Sticky.MOVE
-        && home.filter(node -> node.getSpec().getAvailability() == Availability.DRAIN && Sticky.copies(node)).isPresent();
-    return homeId.isPresent() && !leaves ? home.stream().toList()
-        : view.all(Table.NODE).stream().filter(node -> mode != Sticky.MOVE || Sticky.copies(node)).toList();
+    List<Home> homes = Homes.of(task, view).stream().filter(home -> !home.isForgotten()).toList();
+    return homes.isEmpty() ? view.all(Table.NODE).stream().filter(node -> mode != Sticky.MOVE || Sticky.copies(node)).toList()
+        : view.get(Table.NODE, homes.getFirst().nodeId()).stream().toList();
   }
 
   /** Describes a home that is left over, or that a running task lacks. */
   static Optional<String> missing(StoreView view) {
-    return SlotHome.of(view.all(Table.RESOURCE)).stream().filter(home -> !Sticky.isOn(view.get(Table.SERVICE, home.serviceId())))
+    return Homes.all(view).stream().filter(home -> !home.hasFiles() && Homes.usesOf(home, view).isEmpty())
         .map(home -> "left over: " + home).findFirst()
         .or(() -> view.all(Table.TASK).stream()
             .filter(task -> TaskStates.onAgent(task) && Sticky.isOn(view.get(Table.SERVICE, task.getServiceId()))
-                && !isAtHome(task, view) && !hasSuccessorAtHome(task, view))
+                && !Homes.isAtHome(task, view) && !hasSuccessorAtHome(task, view))
             .map(task -> "not at the home of its slot: " + TaskRules.describe(task)).findFirst());
-  }
-
-  private static boolean isAtHome(Task task, StoreView view) {
-    return SlotHome.nodeWithData(view.get(Table.RESOURCE, slot(task))).equals(Optional.of(task.getNodeId()));
   }
 
   /** A service may become sticky while a paused start-first update has two tasks in a slot. The newer one has the home. */
   private static boolean hasSuccessorAtHome(Task task, StoreView view) {
-    return TaskStates.wanted(task) && view.all(Table.TASK).stream().anyMatch(other -> slot(other).equals(slot(task))
-        && TaskStates.wanted(other) && TaskStates.onAgent(other) && isAtHome(other, view)
+    return TaskStates.wanted(task) && view.all(Table.TASK).stream().anyMatch(other -> Replica.of(other).equals(Replica.of(task))
+        && TaskStates.wanted(other) && TaskStates.onAgent(other) && Homes.isAtHome(other, view)
         && TaskTime.FIRST_MADE_FIRST.compare(other, task) > 0);
-  }
-
-  private static String slot(Task task) {
-    return SlotHome.id(task.getServiceId(), task.getSlot());
   }
 }

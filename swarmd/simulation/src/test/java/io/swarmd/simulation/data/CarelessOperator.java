@@ -10,12 +10,13 @@ import io.swarmd.backups.volume.VolumeBackupsService;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.backup.RestoredRecords;
 import io.swarmd.model.backup.TargetSecrets;
-import io.swarmd.model.data.DataHome;
+import io.swarmd.model.data.Home;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.simulation.check.Violations;
 import io.swarmd.simulation.machine.SlotData;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.data.Homes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -103,7 +104,7 @@ final class CarelessOperator {
   }
 
   private String homeOf(App app) {
-    return commands.home(app).flatMap(DataHome::of).filter(home -> !home.isForgotten()).map(DataHome::nodeId)
+    return Homes.named(app.volume(), swarm.view()).filter(home -> !home.isForgotten()).map(Home::nodeId)
         .orElse(DataSwarm.NODES.getFirst());
   }
 

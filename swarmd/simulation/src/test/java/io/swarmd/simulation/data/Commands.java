@@ -4,11 +4,9 @@ import io.swarmd.api.CreateServiceRequest;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeSpec.Availability;
 import io.swarmd.api.RemoveServiceRequest;
-import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateNodeRequest;
-import io.swarmd.api.UpdateResourceRequest;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.v1.CreateHomesRequest;
 import io.swarmd.api.v1.DrainNodesRequest;
@@ -17,15 +15,9 @@ import io.swarmd.api.v1.MoveHomesRequest;
 import io.swarmd.api.v1.SetHomeRequest;
 import io.swarmd.controlapi.ControlService;
 import io.swarmd.controlapi.data.VolumeHomesService;
-import io.swarmd.model.data.Home;
-import io.swarmd.model.data.ShownHome;
-import io.swarmd.model.data.SlotHome;
 import io.swarmd.model.data.VolumeNames;
-import io.swarmd.store.Index;
-import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -96,28 +88,11 @@ record Commands(DataSwarm swarm, Set<Protection> disabled) {
         DrainNodesRequest.newBuilder().addNodeIds(nodeId).addMoves(MoveHomesRequest.newBuilder().setNodeId(nodeId)).build());
   }
 
-  Optional<Resource> home(App app) {
-    return swarm.view().get(Table.RESOURCE,
-        app == App.QUEUE ? SlotHome.id(swarm.services(app).getFirst().getId(), 1) : Home.id(app.volume()));
-  }
-
   /** @param nodeId empty to forget the home */
   boolean setHome(App app, String nodeId) {
-    if (app != App.QUEUE) {
-      // Forgetting an unused volume deletes its home, and so returns to Docker's behavior.
-      return swarm.services(app).stream().anyMatch(service -> service.getSpec().getReplicated().getReplicas() > 0)
-          && swarm.call(homes()::setHome,
-              SetHomeRequest.newBuilder().setName(app.volume()).setNodeId(nodeId).setAcceptData(true).build());
-    }
-    Resource stored = home(app).orElseThrow();
-    SlotHome old = SlotHome.of(stored).orElseThrow();
-    StoreView view = swarm.view();
-    if (ShownHome.of(List.of(old), view.find(Index.TASK_BY_SERVICE, old.serviceId()), id -> view.get(Table.NODE, id)).stream()
-        .allMatch(shown -> shown.forgetRejection("queue.1").isPresent())) {
-      return false;
-    }
-    return swarm.call(control()::updateResource, UpdateResourceRequest.newBuilder().setResourceId(stored.getId())
-        .setResourceVersion(stored.getMeta().getVersion())
-        .setAnnotations(new SlotHome(old.serviceId(), 1, nodeId, nodeId).pinnedByUser(stored).getAnnotations()).build());
+    // Forgetting an unused volume deletes its home, and the leader then searches for it again.
+    return swarm.services(app).stream().anyMatch(service -> service.getSpec().getReplicated().getReplicas() > 0)
+        && swarm.call(homes()::setHome,
+            SetHomeRequest.newBuilder().setName(app.volume()).setNodeId(nodeId).setAcceptData(true).build());
   }
 }

@@ -21,7 +21,7 @@ import io.swarmd.model.status.StatusRules;
 import io.swarmd.simulation.cluster.SimulatedWorker;
 import io.swarmd.simulation.observe.Observer;
 import io.swarmd.store.StoreView;
-import io.swarmd.store.data.PinnedVolume;
+import io.swarmd.store.data.Homes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -43,7 +43,7 @@ class VolumeIdentityTest {
   private final Commands commands = new Commands(swarm, Set.of());
 
   @ParameterizedTest
-  @CsvSource({"DATABASE, volume forget shop_db", "QUEUE, service forget queue.1"})
+  @CsvSource({"DATABASE, volume forget shop_db", "QUEUE, volume forget queue"})
   void taskWaitsForAPrunedVolumeUntilItIsForgotten(App app, String command) {
     String home = start(app);
     scale(app, 0);
@@ -108,7 +108,7 @@ class VolumeIdentityTest {
     settle();
 
     assertThat(swarm.node(home).machine().running()).isEqualTo(tasks);
-    assertThat(PinnedVolume.all(swarm.view())).extracting(volume -> volume.data().identity())
+    assertThat(Homes.named(app.volume(), swarm.view()).stream()).extracting(volume -> volume.data().identity())
         .containsExactly(swarm.disk(home).read(app.volume()).orElseThrow().getIdentity());
   }
 
@@ -125,7 +125,7 @@ class VolumeIdentityTest {
     commands.deploy(spec);
     settle();
 
-    assertThat(PinnedVolume.all(swarm.view())).hasSize(50).noneMatch(volume -> volume.data().identity().isEmpty());
+    assertThat(Homes.all(swarm.view())).hasSize(50).noneMatch(volume -> volume.data().identity().isEmpty());
   }
 
   private void changeEngine(String node, Consumer<EngineDescription.Builder> change) {

@@ -17,6 +17,7 @@ import io.swarmd.api.v1.TestedObject;
 import io.swarmd.controlapi.access.DryRunDeployment;
 import io.swarmd.controlapi.call.DryRun;
 import io.swarmd.controlapi.data.HomeRecords;
+import io.swarmd.controlapi.data.ProjectDirectories;
 import io.swarmd.controlapi.named.NamedObjects;
 import io.swarmd.controlapi.service.MountPlanner;
 import io.swarmd.loop.Environment;
@@ -49,7 +50,6 @@ final class Draft {
   private static final String UNBUILT_LABEL = "unbuilt";
 
   private final Deployment.Parts parts;
-  private final RequestData data;
   private final DeployStackRequest request;
   private final Planner planner;
   private final DryRun copy;
@@ -65,7 +65,6 @@ final class Draft {
 
   Draft(Deployment.Parts parts, RequestData data, Planner planner, DryRun copy, Rights rights) {
     this.parts = parts;
-    this.data = data;
     this.request = data.completeRequest();
     this.planner = planner;
     this.copy = copy;
@@ -76,7 +75,8 @@ final class Draft {
 
   CompletableFuture<Outcome> write() {
     List<TestedObject> objects = DryRunDeployment.write(environment(), copy, DeployRequests.objects(request).build());
-    response.addAllObjects(objects).addAllObjects(data.comparedSeeds());
+    response.addAllObjects(objects);
+    var _ = copy.write(tx -> ProjectDirectories.of(request, tx).releaseMoved());
     List<ServiceSpec> inFiles = DeployRequests.specs(request).stream().map(this::withKeptFields).toList();
     ServiceTrial first = tryServices(inFiles);
     if (hasRefusal(objects) || hasRefusal(first.results())) {
@@ -95,10 +95,12 @@ final class Draft {
     ServiceTrial trial = mounts.services().equals(inFiles) ? first : tryServices(mounts.services());
     response.addAllObjects(trial.results());
     StackHomes homes = planHomes(mounts.services());
+    response.addAllErrors(new ChangedFiles(parts.volumes().nodes(), before.store(), copy.unfiltered()).check(mounts.services()));
     if (hasRefusal(trial.results()) || response.getErrorsCount() > 0) {
       return completedFuture(Outcome.REJECTED);
     }
     CreateHomesResponse created = copy.write(HomeRecords.creation(homes.toCreate(), before.store()));
+    var _ = copy.write(tx -> ProjectDirectories.of(request, tx).label());
     if (request.getSkipImages()) {
       return completedFuture(Outcome.ACCEPTED);
     }

@@ -6,14 +6,11 @@ import io.swarmd.api.ConfigSpec;
 import io.swarmd.api.Secret;
 import io.swarmd.api.SecretSpec;
 import io.swarmd.api.v1.DeployStackRequest;
-import io.swarmd.api.v1.TestedObject;
-import io.swarmd.api.v1.TestedObject.Action;
 import io.swarmd.controlapi.named.NamedObjects;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.stack.DeployRequests;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +26,6 @@ final class RequestData {
   private final Rights rights;
   private final DeployStackRequest.Builder complete;
   private final Set<String> missing = new LinkedHashSet<>();
-  private final List<TestedObject> seeds = new ArrayList<>();
 
   /** @param store unfiltered, as it has the data of secrets */
   RequestData(DeployStackRequest request, UploadedData uploads, StoreView store, Rights rights) {
@@ -40,11 +36,11 @@ final class RequestData {
     this.complete = request.toBuilder();
     for (SecretSpec.Builder spec : complete.getSecretsBuilderList()) {
       String name = spec.getAnnotations().getName();
-      spec.setData(find(Table.SECRET, name, spec.getData(), request.getSecretDigestsOrDefault(name, ""), storedSecret(name)));
+      spec.setData(find(spec.getData(), request.getSecretDigestsOrDefault(name, ""), storedSecret(name)));
     }
     for (ConfigSpec.Builder spec : complete.getConfigsBuilderList()) {
       String name = spec.getAnnotations().getName();
-      spec.setData(find(Table.CONFIG, name, spec.getData(), request.getConfigDigestsOrDefault(name, ""), storedConfig(name)));
+      spec.setData(find(spec.getData(), request.getConfigDigestsOrDefault(name, ""), storedConfig(name)));
     }
   }
 
@@ -60,13 +56,7 @@ final class RequestData {
   }
 
   /** @param digest empty if the request has the data itself */
-  private ByteString find(Table<?> table, String name, ByteString inRequest, String digest, Optional<ByteString> stored) {
-    if (request.getUsedSeedsList().contains(name)) {
-      String wanted = digest.isEmpty() ? DeployRequests.digest(inRequest) : digest;
-      seeds.add(TestedObject.newBuilder().setKind(table.name()).setName(name).setAction(Action.KEEP)
-          .setSameData(stored.isPresent() && DeployRequests.digest(stored.get()).equals(wanted)).build());
-      return inRequest;
-    }
+  private ByteString find(ByteString inRequest, String digest, Optional<ByteString> stored) {
     if (digest.isEmpty()) {
       return inRequest;
     }
@@ -87,11 +77,6 @@ final class RequestData {
   /** The request with all data, once no digest is missing. */
   DeployStackRequest completeRequest() {
     return complete.build();
-  }
-
-  /** Says for each used seed whether its directory has changed. */
-  List<TestedObject> comparedSeeds() {
-    return seeds;
   }
 
   List<String> digests() {

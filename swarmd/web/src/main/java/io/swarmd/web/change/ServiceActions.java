@@ -6,6 +6,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.UpdateServiceRequest;
 import io.swarmd.api.v1.ChangePlan;
 import io.swarmd.dockerapi.cluster.Managers;
+import io.swarmd.model.data.SlotPlace;
 import io.swarmd.model.scaling.Scaling;
 import io.swarmd.model.update.ServiceAction;
 import io.swarmd.web.detail.SlotRoutes;
@@ -95,10 +96,11 @@ final class ServiceActions {
 
   Action unpin() {
     long slot = fields.number("slot", 1, Long.MAX_VALUE);
-    SlotRoutes.Pin pin = new SlotRoutes(managers).pin(service.getId(), slot, fields.text("node"));
+    SlotRoutes slots = new SlotRoutes(managers);
+    SlotPlace place = slots.place(service.getId(), slot, fields.text("node"));
     String replica = name + "." + slot;
-    return action(List.of("forget", replica), () -> pin.home().forgetPlan(replica), () -> {
-      managers.control().updateResource(pin.removal());
+    return action(List.of("forget", replica), place::forgetPlan, () -> {
+      slots.forget(service.getId(), slot);
       return List.of();
     }, "Unpinned " + replica + ".");
   }

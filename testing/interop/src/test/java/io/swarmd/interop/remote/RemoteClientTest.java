@@ -165,12 +165,18 @@ class RemoteClientTest {
 
   @Test
   void onlyTheManagerUsesItsOwnDirectories() {
-    String deploy = PROJECT + "echo 'services: {db: {image: tools, volumes: [./data:/data]}}' > compose.yaml\n"
-        + "swarmctl stack deploy --dry-run --resolve-image never data ";
+    String deploy = PROJECT + """
+        echo 'services: {db: {image: tools, volumes: [./data:/data], deploy: {replicas: 0}}}' > compose.yaml
+        """ + "swarmctl stack deploy -d --resolve-image never ";
 
-    assertThat(onLaptop(deploy + "-s /run/m1.sock")).contains("becomes the volume");
-    assertThat(onManager(deploy)).doesNotContain("becomes the volume");
-    assertThat(onManager("export DOCKER_CERT_PATH=$SITE/erin\n" + deploy + "-H $m1")).doesNotContain("becomes the volume");
+    onLaptop(deploy + "forwarded -s /run/m1.sock");
+    onManager(deploy + "local");
+    onManager("export DOCKER_CERT_PATH=$SITE/erin\n" + deploy + "tls -H $m1");
+
+    assertThat(onManager("swarmctl service inspect forwarded_db")).doesNotContain("/shop/data");
+    assertThat(onManager("swarmctl service inspect local_db")).contains("/shop/data");
+    assertThat(onManager("swarmctl service inspect tls_db")).contains("/shop/data");
+    onManager("swarmctl stack rm --volumes --yes forwarded local tls");
   }
 
   @Test

@@ -55,17 +55,17 @@ record CopiedPaths(Path records) {
     write(path, PARTIAL);
   }
 
-  /** @param taskId the task that has received the copy; empty if it was sent */
-  void markCopied(Path path, String taskId, String fingerprint) throws IOException {
-    write(path, taskId + " " + fingerprint);
+  /** @param moveId the move that has brought the copy; empty if it was sent */
+  void markCopied(Path path, String moveId, String fingerprint) throws IOException {
+    write(path, moveId + " " + fingerprint);
   }
 
   void forget(Path path) throws IOException {
     Files.deleteIfExists(file(path));
   }
 
-  boolean isReceivedBy(Path path, String taskId) throws IOException {
-    return read(path).startsWith(taskId + " ") && Files.exists(path) && isReplaceable(path);
+  boolean isReceivedBy(Path path, String moveId) throws IOException {
+    return read(path).startsWith(moveId + " ") && Files.exists(path) && isReplaceable(path);
   }
 
   boolean isReplaceable(Path path) throws IOException {

@@ -2,6 +2,7 @@ package io.swarmd.agent.docker.data;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.swarmd.agent.docker.engine.Engine;
+import io.swarmd.api.v1.VolumeStepCall;
 import io.swarmd.model.data.HostPaths;
 import io.swarmd.model.data.VolumeNames;
 import java.io.IOException;
@@ -53,6 +54,11 @@ record DataFiles(String name, Path path, boolean isHostPath) {
     String source() {
       return mount.path("Source").asText();
     }
+  }
+
+  /** A step names the home, under which the repository has its backups. */
+  static String nameIn(VolumeStepCall call) {
+    return VolumeNames.local(call.getVolume());
   }
 
   /** Empty for a volume that binds no directory by these options. */

@@ -9,11 +9,9 @@ import com.github.dockerjava.transport.DockerHttpClient;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.system.SystemCalls;
-import io.swarmd.api.v1.SlotVolume;
 import io.swarmd.api.v1.VolumeListing;
 import io.swarmd.http.HttpHead;
 import io.swarmd.http.HttpMessages;
-import io.swarmd.model.data.Home;
 import io.swarmd.model.data.VolumeNames;
 import java.io.IOException;
 import java.io.InputStream;
@@ -77,15 +75,6 @@ final class EngineVolumes {
     /** Whether it is the task of a numbered slot. */
     boolean isReplica() {
       return labels.path("com.docker.swarm.task.name").asText().matches(".+\\.\\d+\\.\\w+");
-    }
-
-    boolean isTaskOf(SlotVolume volume) {
-      if (Home.isDataId(volume.getDataId())) {
-        return isTask();
-      }
-      return labels.path("com.docker.swarm.service.id").asText().equals(volume.getServiceId())
-          && labels.path("com.docker.swarm.task.name").asText()
-              .endsWith("." + volume.getSlot() + "." + labels.path("com.docker.swarm.task.id").asText());
     }
   }
 
@@ -155,16 +144,7 @@ final class EngineVolumes {
   }
 
   /**
-   * Removes a volume, first removing the slot's exited task containers, which would block that.
-   *
-   * @throws IllegalStateException if any other container mounts it; nothing is removed then
-   */
-  void remove(SlotVolume volume) {
-    remove(volume.getName(), user -> user.isTaskOf(volume), "the old copy");
-  }
-
-  /**
-   * Removes any volume.
+   * Removes a volume.
    *
    * @param removable matches the exited containers that may be removed too
    * @param description names the volume in the error

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 record HostPathMoves(Engine engine, HostPathRestores restores, CopiedPaths copies) {
 
   /** Returns the path without links. */
-  private Path resolve(DataFiles files) throws IOException {
+  Path resolve(DataFiles files) throws IOException {
     new VolumeDirectories(engine, restores.moves().volumes()).engineRoot();
     return restores.requireRestorable(files);
   }
@@ -59,7 +59,7 @@ record HostPathMoves(Engine engine, HostPathRestores restores, CopiedPaths copie
   }
 
   /** @param sent the sender's listing; read after the archive ends */
-  void write(DataFiles files, VolumeBegin begin, String taskId, EngineVolumes.Chunks archive,
+  void write(DataFiles files, VolumeBegin begin, EngineVolumes.Chunks archive,
       Supplier<Optional<VolumeListing>> sent) throws IOException {
     Path path = resolve(files);
     if (begin.getAbsent()) {
@@ -73,7 +73,13 @@ record HostPathMoves(Engine engine, HostPathRestores restores, CopiedPaths copie
     } else {
       replace(files, path, begin.getIsFile(), archive, sent);
     }
-    copies.markCopied(files.path(), taskId, CopiedPaths.fingerprint(path));
+  }
+
+  /** Until then, the next move replaces what was written, and no task starts on it. */
+  void markReceived(DataFiles files, String moveId) throws IOException {
+    if (Files.exists(files.path())) {
+      copies.markCopied(files.path(), moveId, CopiedPaths.fingerprint(files.path()));
+    }
   }
 
   /** The sender stamps its volume only after the whole archive. */

@@ -117,14 +117,15 @@ record HostPathRestores(Engine engine, VolumeMoves moves, Optional<MountedDisks>
     return BackupScan.run(files, Optional.empty(), new Cancellation());
   }
 
-  /** A volume has its stamp in the Engine's directory, wherever its files are. */
+  /** The stamp is not among the files, so the exchange has not replaced it. */
   private void stamp(VolumeStepCall call) throws IOException {
-    String name = call.getVolume();
-    if (!VolumeNames.isDirectory(name)) {
-      if (moves.volumes().find(name).isEmpty()) {
-        moves.volumes().create(name, Map.of(), call.getVolumeOptionsMap());
-      }
-      moves.stamps().write(name, VolumeBackup.restoredStamp(call.getRun(), moves.stamps().read(name)).orElseThrow());
+    String name = VolumeNames.local(call.getVolume());
+    if (!moves.stamps().exists(name)) {
+      moves.volumes().create(name, Map.of(), call.getVolumeOptionsMap());
+    }
+    Optional<VolumeStamp> restored = VolumeBackup.restoredStamp(call.getRun(), moves.stamps().read(name));
+    if (restored.isPresent()) {
+      moves.stamps().write(name, restored.get());
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.swarmd.agent.docker.data;
 
 import io.swarmd.model.backup.VolumeBackup;
-import java.io.IOException;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -12,14 +11,7 @@ public record KeptVolumes(VolumeMoves moves) implements Predicate<String> {
 
   @Override
   public boolean test(String name) {
-    if (!moves.isOpen()) {
-      return false;
-    }
-    try {
-      return BEFORE_RESTORE.matcher(name).matches() || moves.records().find(name).isPresent()
-          || moves.stamps().read(name).isPresent();
-    } catch (IOException unreadableStamp) {
-      return true;
-    }
+    return moves.isOpen() && (BEFORE_RESTORE.matcher(name).matches() || moves.records().find(name).isPresent()
+        || moves.anonymous().orElseThrow().isKept(name));
   }
 }

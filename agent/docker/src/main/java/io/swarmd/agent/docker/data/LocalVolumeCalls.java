@@ -1,12 +1,16 @@
 package io.swarmd.agent.docker.data;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Sets;
 import io.swarmd.agent.docker.engine.Engine;
+import io.swarmd.api.v1.FileUpdate;
 import io.swarmd.api.v1.HostPath;
 import io.swarmd.api.v1.LocalVolumesCall;
 import io.swarmd.api.v1.NodeVolumes;
 import io.swarmd.api.v1.VolumeCopy;
+import io.swarmd.model.data.AnonymousVolume;
 import io.swarmd.model.data.VolumeNames;
+import io.swarmd.model.service.Stack;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -19,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,8 +31,6 @@ public final class LocalVolumeCalls {
 
   /** Shared by all volumes of one response. The manager's timeout is ten seconds. */
   private static final Duration MEASURE_TIMEOUT = Duration.ofSeconds(5);
-  /** The names of anonymous volumes. */
-  private static final Pattern ANONYMOUS = Pattern.compile("[0-9a-f]{64}");
 
   private final Engine engine;
   private final VolumeMoves moves;
@@ -40,12 +41,21 @@ public final class LocalVolumeCalls {
   }
 
   public NodeVolumes handle(LocalVolumesCall call) throws IOException {
+    if (call.hasReceive()) {
+      return NodeVolumes.newBuilder().setMove(moves.incoming().receive(call.getReceive())).build();
+    }
+    if (call.getUpdatesCount() > 0) {
+      return conflicts(call.getUpdatesList());
+    }
     Set<String> names = Set.copyOf(call.getNamesList());
     List<JsonNode> volumes = find(names);
     NodeVolumes.Builder answer = NodeVolumes.newBuilder();
     if (call.getRemove()) {
       for (String name : volumes.stream().map(volume -> volume.path("Name").asText()).filter(names::contains).toList()) {
         moves.exclusively(name, () -> moves.volumes().remove(name, EngineVolumes.User::isTask, "the volume"));
+        if (moves.isOpen()) {
+          Files.deleteIfExists(moves.sentRecord(name));
+        }
         answer.addVolumesBuilder().setName(name);
       }
       return answer.build();
@@ -63,6 +73,8 @@ public final class LocalVolumeCalls {
       }
       moves.stamps().read(copy.getName()).ifPresent(copy::setStamp);
       copy.setIrreplaceable(moves.isOpen() && moves.records().find(copy.getName()).isEmpty());
+      moves.anonymous().flatMap(kept -> kept.replicaOf(copy.getName())).ifPresent(copy::setSlot);
+      copy.setStack(volume.path("Labels").path(Stack.LABEL).asText()).setEmpty(isEmpty(volume, copy.getOptionsMap()));
       copy.setInUse(withWriters(copy.getName(), byIsTask.get(true)).getContainersCount() > 0);
       if (call.getMeasure() && engine.isOnThisMachine() && VolumeNames.isLocal(copy.getDriver(), copy.getOptionsMap())) {
         // A huge volume leaves time for the others.
@@ -76,12 +88,37 @@ public final class LocalVolumeCalls {
     return answer.build();
   }
 
-  /** Without names, all that are not anonymous. Managers ask about each new volume alone, and a list costs as much as all. */
+  private NodeVolumes conflicts(List<FileUpdate> updates) throws IOException {
+    NodeVolumes.Builder answer = NodeVolumes.newBuilder();
+    for (FileUpdate update : updates) {
+      boolean exists = moves.stamps().exists(update.getName());
+      answer.addVolumesBuilder().setName(update.getName())
+          .addAllConflicts(exists ? moves.sentFiles(update.getName()).conflicts(update) : List.of());
+    }
+    return answer.build();
+  }
+
+  /** False where the files cannot be seen, as before a volume with options is mounted. */
+  private boolean isEmpty(JsonNode volume, Map<String, String> options) {
+    Path data = Path.of(volume.path("Mountpoint").asText());
+    try {
+      return engine.isOnThisMachine() && !options.containsKey("device") && data.endsWith(EngineVolumes.DATA)
+          && Files.isDirectory(data) && !HostPathProbe.hasFiles(data);
+    } catch (IOException unreadable) {
+      return false;
+    }
+  }
+
+  /** Without names, all that are not disposable. Managers ask about each new volume alone, and a list costs as much as all. */
   private List<JsonNode> find(Set<String> names) {
     Stream<JsonNode> found = names.size() == 1 ? moves.volumes().inspect(names.iterator().next()).stream()
         : engine.json("/volumes").path("Volumes").valueStream();
     return found.filter(volume -> names.isEmpty()
-        ? !ANONYMOUS.matcher(volume.path("Name").asText()).matches() : names.contains(volume.path("Name").asText())).toList();
+        ? isListed(volume.path("Name").asText()) : names.contains(volume.path("Name").asText())).toList();
+  }
+
+  private boolean isListed(String name) {
+    return !AnonymousVolume.isName(name) || moves.anonymous().filter(kept -> kept.isKept(name)).isPresent();
   }
 
   private void addDirectories(LocalVolumesCall call, List<JsonNode> containers, long endNanos, NodeVolumes.Builder answer)
@@ -103,7 +140,21 @@ public final class LocalVolumeCalls {
         }
       }
     }
+    addStamps(call, copies);
     copies.values().forEach(answer::addVolumes);
+  }
+
+  /** A directory whose path was inspected is listed only if it has files. */
+  private void addStamps(LocalVolumesCall call, Map<String, VolumeCopy.Builder> copies) throws IOException {
+    for (String name : Sets.union(Set.copyOf(call.getNamesList()), Set.copyOf(copies.keySet()))) {
+      if (VolumeNames.isDirectory(name) && (copies.containsKey(name) || !call.getPathsList().contains(name))) {
+        if (call.getAdoptGeneration() > 0) {
+          moves.guard().adopt(name, call.getAdoptGeneration());
+        }
+        moves.stamps().read(name).ifPresent(stamp ->
+            copies.computeIfAbsent(name, _ -> VolumeCopy.newBuilder().setName(name)).setStamp(stamp));
+      }
+    }
   }
 
   /** The socket may lead out of a container or into a virtual machine, where every path would seem to be missing. */

@@ -7,7 +7,6 @@ import io.swarmd.api.Task;
 import io.swarmd.identity.file.DurableFile;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.digest.Sha256;
-import io.swarmd.model.service.Stack;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +16,7 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Remembers the disks that hold the directories of stacks, because a disk that is not mounted leaves an empty directory. */
+/** Remembers the disks that hold the directories of tasks, because a disk that is not mounted leaves an empty directory. */
 public final class MountedDisks {
   private static final Logger log = LoggerFactory.getLogger(MountedDisks.class);
   private static final int NAME_LENGTH = 16;
@@ -37,8 +36,7 @@ public final class MountedDisks {
   public void beforeStart(Task task) {
     ServiceSpec service = ServiceSpec.newBuilder().setAnnotations(task.getServiceAnnotations()).build();
     for (Mount mount : task.getSpec().getContainer().getMountsList()) {
-      if (mount.getType() == Mount.Type.BIND && !Stack.of(service.getAnnotations()).isEmpty()
-          && VolumeNames.holdsData(mount, service)) {
+      if (mount.getType() == Mount.Type.BIND && VolumeNames.holdsData(mount, service)) {
         try {
           check(Path.of(mount.getSource()), HostPathProbe.ofThisMachine());
         } catch (IOException | UncheckedIOException | InvalidPathException unknown) {

@@ -6,6 +6,7 @@ import io.swarmd.api.v1.VolumeRecord;
 import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.identity.file.DurableFile;
 import io.swarmd.model.data.VolumeChecks;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.digest.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 /**
  * Keeps each stamp beside the volume's {@code _data}, where containers do not see it and the Engine deletes it with the volume.
  * If this process cannot write there, the stamp is in the state directory, and a recreated volume may pass for the old one.
+ * So it is for a directory, which belongs to the owner of the machine.
  */
 final class StampFiles implements VolumeStamps {
   private static final String NAME = VolumeChecks.STAMP_FILE;
@@ -29,7 +31,8 @@ final class StampFiles implements VolumeStamps {
 
   @Override
   public boolean exists(String name) throws IOException {
-    return find(name).isPresent();
+    // The Engine refuses a missing directory, unless it may create it.
+    return VolumeNames.isDirectory(name) || find(name).isPresent();
   }
 
   private Optional<EngineVolumes.Volume> find(String name) throws IOException {
@@ -46,9 +49,9 @@ final class StampFiles implements VolumeStamps {
     if (!moves.isOpen()) {
       return Optional.empty();
     }
-    Optional<Path> file = find(name).stream()
-        .flatMap(volume -> Stream.concat(beside(volume).stream(), Stream.of(inStateDirectory(name))))
-        .filter(Files::exists).findFirst();
+    Stream<Path> places = VolumeNames.isDirectory(name) ? Stream.of(inStateDirectory(name))
+        : find(name).stream().flatMap(volume -> Stream.concat(beside(volume).stream(), Stream.of(inStateDirectory(name))));
+    Optional<Path> file = places.filter(Files::exists).findFirst();
     if (file.isEmpty()) {
       return Optional.empty();
     }
@@ -62,8 +65,8 @@ final class StampFiles implements VolumeStamps {
 
   @Override
   public void write(String name, VolumeStamp stamp) throws IOException {
-    Optional<Path> beside = beside(moves.volumes().find(name)
-        .orElseThrow(() -> new IOException("volume " + name + " was removed")));
+    Optional<Path> beside = VolumeNames.isDirectory(name) ? Optional.empty()
+        : beside(moves.volumes().find(name).orElseThrow(() -> new IOException("volume " + name + " was removed")));
     Path file = beside.orElseGet(() -> inStateDirectory(name));
     try {
       Files.createDirectories(file.getParent());

@@ -20,7 +20,7 @@ record VolumeDirectories(Engine engine, EngineVolumes volumes) {
 
   /** Empty for a volume whose files are in the Engine's directory. */
   Optional<DataFiles> hostPath(VolumeStepCall call) {
-    String name = call.getVolume();
+    String name = DataFiles.nameIn(call);
     return DataFiles.ofHostPath(name, volumes.find(name).map(Volume::options).orElse(call.getVolumeOptionsMap()));
   }
 
@@ -28,7 +28,7 @@ record VolumeDirectories(Engine engine, EngineVolumes volumes) {
   DataFiles files(VolumeStepCall call) throws IOException {
     Optional<DataFiles> hostPath = hostPath(call);
     if (hostPath.isEmpty()) {
-      return new DataFiles(call.getVolume(), of(existing(call.getVolume())).resolve(EngineVolumes.DATA), false);
+      return new DataFiles(DataFiles.nameIn(call), of(existing(DataFiles.nameIn(call))).resolve(EngineVolumes.DATA), false);
     }
     engineRoot();
     if (!Files.exists(hostPath.get().path())) {

@@ -13,10 +13,12 @@ import io.swarmd.api.v1.VolumeListing;
 import io.swarmd.api.v1.VolumeRecord;
 import io.swarmd.api.v1.VolumeRecord.State;
 import io.swarmd.model.data.VolumeNames;
+import io.swarmd.model.digest.Sha256;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -42,6 +44,7 @@ public final class VolumeMoves implements AutoCloseable {
   /** More would only compete for the disk and tie up the relaying managers. */
   private static final int MAX_CONCURRENT_SENDS = 2;
   private static final int PERMIT_TIMEOUT_SECONDS = 60;
+  private static final int SWEEP_HOURS = 6;
 
   private final Engine engine;
   private final EngineVolumes volumes;
@@ -57,6 +60,8 @@ public final class VolumeMoves implements AutoCloseable {
   private final Map<Object, String> sending = new HashMap<>();
   private final Map<String, Future<?>> deletions = new HashMap<>();
   private volatile Optional<VolumeRecords> records = Optional.empty();
+  private final IncomingMoves incoming = new IncomingMoves(this);
+  private volatile Optional<AnonymousVolumes> anonymous = Optional.empty();
   private volatile Optional<MountedDisks> disks = Optional.empty();
   private volatile Optional<RemoteVolumes> remoteVolumes = Optional.empty();
 
@@ -77,6 +82,9 @@ public final class VolumeMoves implements AutoCloseable {
     if (engine.isOnThisMachine()) {
       records = Optional.of(new VolumeRecords(directory));
       records().all().forEach(this::deleteLater);
+      AnonymousVolumes kept = new AnonymousVolumes(this, directory);
+      anonymous = Optional.of(kept);
+      var _ = timer.scheduleWithFixedDelay(() -> kept.deleteUnused(Instant.now()), 1, SWEEP_HOURS, TimeUnit.HOURS);
     }
   }
 
@@ -93,6 +101,27 @@ public final class VolumeMoves implements AutoCloseable {
     if (records.isPresent()) {
       volumes.removeHelpers();
     }
+  }
+
+  /** Empty with an Engine of another machine. */
+  public Optional<AnonymousVolumes> anonymous() {
+    return anonymous;
+  }
+
+  /** The files that deploys send into a directory, or into a volume on the Engine's own disk. */
+  public SentFiles sentFiles(String name) throws IOException {
+    Optional<DataFiles> hostPath = DataFiles.ofHostPath(name, Map.of());
+    Path directory = hostPath.isPresent() ? hostPaths().resolve(hostPath.get())
+        : Path.of(new VolumeDirectories(engine, volumes).existing(name).directory());
+    return new SentFiles(directory, sentRecord(name));
+  }
+
+  Path sentRecord(String name) {
+    return records().directory().resolve("sent-" + Sha256.hex(name));
+  }
+
+  IncomingMoves incoming() {
+    return incoming;
   }
 
   EngineVolumes volumes() {
@@ -115,7 +144,7 @@ public final class VolumeMoves implements AutoCloseable {
     return guard;
   }
 
-  boolean isOpen() {
+  public boolean isOpen() {
     return records.isPresent();
   }
 
@@ -169,7 +198,7 @@ public final class VolumeMoves implements AutoCloseable {
   void discard(VolumeRecord record) throws IOException {
     String name = record.getVolume().getName();
     if (volumes.find(name).filter(found -> VolumeRecords.describes(record, found)).isPresent()) {
-      volumes.remove(record.getVolume());
+      volumes.remove(name, EngineVolumes.User::isTask, "the old copy");
     }
     forget(name);
   }
@@ -234,21 +263,21 @@ public final class VolumeMoves implements AutoCloseable {
   private void send(VolumeCall call, OutputStream parts, Object copy) throws IOException {
     SlotVolume wanted = call.getVolume();
     VolumeBegin.Builder begin = VolumeBegin.newBuilder().setNodeName(call.getNodeName()).setDataId(wanted.getDataId());
-    if (call.getIsHostPath() && VolumeNames.isDirectory(wanted.getName())) {
-      sendDirectory(DataFiles.ofHostPath(wanted.getName(), Map.of()).orElseThrow(), begin, parts);
-      return;
-    }
     if (call.hasClaim()) {
       guard.require(call.getClaim());
     }
     stamps.read(wanted.getName()).ifPresent(begin::setStamp);
+    if (VolumeNames.isDirectory(wanted.getName())) {
+      sendDirectory(call, begin, parts);
+      return;
+    }
     Optional<Volume> found = volumes.find(wanted.getName());
     if (found.isEmpty()) {
       new VolumeStream.Writer(parts, begin.setAbsent(true).build()).end(Optional.empty());
       return;
     }
     Volume volume = found.get();
-    Optional<DataFiles> bound = call.getIsHostPath() ? DataFiles.ofHostPath(volume.name(), volume.options()) : Optional.empty();
+    Optional<DataFiles> bound = DataFiles.ofHostPath(volume.name(), volume.options());
     if (!volume.isLocal() && bound.isEmpty()) {
       throw new IOException(EngineVolumes.NOT_LOCAL);
     }
@@ -257,7 +286,7 @@ public final class VolumeMoves implements AutoCloseable {
     }
     requireUnused(volume);
     if (bound.isPresent()) {
-      hostPaths().describe(bound.get(), begin);
+      hostPaths().describe(bound.get(), begin.putAllOptions(volume.options()));
     }
     if (begin.getAbsent()) {
       throw new IOException("it has lost the directory " + bound.orElseThrow().path());
@@ -287,13 +316,16 @@ public final class VolumeMoves implements AutoCloseable {
       log.warn("volume {} was read by the Engine, which skips what it cannot read: its old copy stays on this node",
           volume.name());
     }
-    log.info("volume {} was sent to the node of task {}", volume.name(), call.getTaskId());
+    log.info("volume {} was sent to node {}", volume.name(), call.getReceiverName());
   }
 
-  private void sendDirectory(DataFiles files, VolumeBegin.Builder begin, OutputStream parts) throws IOException {
+  private void sendDirectory(VolumeCall call, VolumeBegin.Builder begin, OutputStream parts) throws IOException {
+    DataFiles files = DataFiles.ofHostPath(call.getVolume().getName(), Map.of()).orElseThrow();
     hostPaths().describe(files, begin);
     VolumeStream.Writer stream = new VolumeStream.Writer(parts, begin.build());
-    stream.end(begin.getAbsent() ? Optional.empty() : Optional.of(hostPaths().read(files, stream)));
+    Optional<VolumeListing> listing = begin.getAbsent() ? Optional.empty() : Optional.of(hostPaths().read(files, stream));
+    guard.markSent(call);
+    stream.end(listing);
     log.info("directory {} was sent to another node", files.path());
   }
 
@@ -343,6 +375,7 @@ public final class VolumeMoves implements AutoCloseable {
   @Override
   public synchronized void close() {
     timer.shutdownNow();
+    incoming.cancelAll();
     if (isOpen()) {
       pausedContainers().tryUnpause();
     }

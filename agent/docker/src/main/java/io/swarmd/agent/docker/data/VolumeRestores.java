@@ -47,12 +47,13 @@ final class VolumeRestores {
     }
     moves.exclusively(run.getSpare(), () -> {
       Path spare = directories.of(moves.volumes().create(run.getSpare(), Map.of()));
-      VolumeExchange exchange = new VolumeExchange(hostPath.isPresent() ? spare : spare.resolveSibling(call.getVolume()), spare);
+      VolumeExchange exchange =
+          new VolumeExchange(hostPath.isPresent() ? spare : spare.resolveSibling(DataFiles.nameIn(call)), spare);
       if (exchange.hasSwapped(run.getId()) || exchange.isPrepared(run.getId()) || exchange.isAborted(run.getId())
           || new HostPathExchange(spare, exchange.download(), run.getId()).phase() != HostPathExchange.Phase.NEW) {
         return;
       }
-      Optional<Volume> present = moves.volumes().find(call.getVolume()).filter(_ -> hostPath.isEmpty());
+      Optional<Volume> present = moves.volumes().find(DataFiles.nameIn(call)).filter(_ -> hostPath.isEmpty());
       if (present.isPresent()) {
         requireExchangeable(present.get(), spare);
       }
@@ -88,7 +89,7 @@ final class VolumeRestores {
   VolumeStepAnswer swap(VolumeStepCall call, Cancellation cancellation) throws IOException {
     Optional<DataFiles> hostPath = directories.hostPath(call);
     if (hostPath.isEmpty()) {
-      return swapVolume(call.getVolume(), call.getRun(), cancellation);
+      return swapVolume(DataFiles.nameIn(call), call.getRun(), cancellation);
     }
     Optional<Volume> spare = moves.volumes().find(call.getRun().getSpare()).filter(Volume::isLocal);
     return spare.isEmpty() ? spareMissing(call.getRun())

@@ -104,7 +104,7 @@ final class VolumeUploads {
     String name = call.getVolume();
     VolumeBackupPlan plan = call.getRun().getPlan();
     requireClaimed(call);
-    BackupSnapshot.Builder snapshot = SnapshotTags.backup(call, moves.stamps().read(name));
+    BackupSnapshot.Builder snapshot = SnapshotTags.backup(call, moves.stamps().read(DataFiles.nameIn(call)));
     if (BackupLabels.isDump(plan)) {
       dump(call, restic, snapshot);
     } else if (BackupLabels.pausesTasks(plan)) {
@@ -196,7 +196,7 @@ final class VolumeUploads {
 
   private void dump(VolumeStepCall call, Restic restic, BackupSnapshot.Builder snapshot) throws IOException {
     restic.cancellation().check();
-    String container = moves.volumes().users(call.getVolume()).stream().filter(user -> user.isRunning() && user.isTask()
+    String container = moves.volumes().users(DataFiles.nameIn(call)).stream().filter(user -> user.isRunning() && user.isTask()
             && user.labels().path("com.docker.swarm.task.id").asText().equals(call.getTaskId()))
         .findFirst().orElseThrow(() -> new IOException("there is no running task to run the dump command in")).id();
     List<String> words = ExecJob.words(call.getRun().getPlan().getHow());

@@ -102,16 +102,17 @@ public record TaskContainer(
     }
   }
 
-  /** The name of the volume that a packed folder is the first content of; empty for a file that is mounted. */
-  public Optional<String> volumeFilledBy(TaskFile file) {
-    return task.getSpec().getContainer().getMountsList().stream()
-        .filter(mount -> mount.getType() == io.swarmd.api.Mount.Type.VOLUME && mount.getTarget().equals(file.path()))
-        .map(io.swarmd.api.Mount::getSource).filter(source -> !source.isEmpty()).findFirst()
-        .filter(_ -> PackedFiles.targets(task.getServiceAnnotations()).contains(file.path()));
+  /** The mount that a packed directory is sent into; empty for a file that is mounted itself. */
+  public Optional<io.swarmd.api.Mount> mountFilledBy(TaskFile file) {
+    return PackedFiles.filledMount(file.path(), task.getServiceAnnotations(), task.getSpec());
+  }
+
+  public TaskContainer withTask(Task changed) {
+    return new TaskContainer(changed, name, image, credentials, networks, volumes, files, grace);
   }
 
   public List<TaskFile> mountedFiles() {
-    return files.stream().filter(file -> volumeFilledBy(file).isEmpty()).toList();
+    return files.stream().filter(file -> mountFilledBy(file).isEmpty()).toList();
   }
 
   /** The same for a container whose network is prepared: the Engine connects it to none. */

@@ -1,6 +1,7 @@
 package io.swarmd.model.data.plan;
 
 import io.swarmd.api.v1.ImageDescription;
+import io.swarmd.model.data.AnonymousVolume;
 import io.swarmd.model.data.SlotVolumes;
 import java.util.Collection;
 import java.util.List;
@@ -18,20 +19,13 @@ public record DeclaredVolumes(State state, List<String> paths, List<String> sile
 
   public static final DeclaredVolumes NOT_QUERIED = new DeclaredVolumes(State.NOT_QUERIED, List.of(), List.of());
 
-  /** Programs expect to lose data in these paths, and pinning them would prevent failover. */
-  private static final List<String> TEMPORARY = List.of("/tmp/", "/run/", "/var/tmp/", "/var/run/", "/var/cache/", "/var/log/");
-
   /** @param copies the image as each node has it */
   public static DeclaredVolumes of(Collection<ImageDescription> copies, List<String> silentNodes) {
     if (copies.isEmpty()) {
       return new DeclaredVolumes(State.MISSING, List.of(), silentNodes);
     }
     return new DeclaredVolumes(State.FOUND, copies.stream().flatMap(image -> image.getVolumesList().stream())
-        .map(SlotVolumes::plainPath).filter(DeclaredVolumes::holdsData).distinct().sorted().toList(), List.of());
-  }
-
-  private static boolean holdsData(String path) {
-    return path.matches("/\\P{Cc}+") && !path.contains("{{") && TEMPORARY.stream().noneMatch((path + "/")::startsWith);
+        .map(SlotVolumes::plainPath).filter(AnonymousVolume::holdsData).distinct().sorted().toList(), List.of());
   }
 
   public boolean isFound() {

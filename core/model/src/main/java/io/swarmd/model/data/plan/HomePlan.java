@@ -18,7 +18,6 @@ import io.swarmd.api.v1.VolumeUser;
 import io.swarmd.model.constraint.Constraint;
 import io.swarmd.model.data.Database;
 import io.swarmd.model.data.PlacementGroup;
-import io.swarmd.model.data.Sticky;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.data.VolumeText;
 import io.swarmd.model.data.VolumeWriter;
@@ -42,8 +41,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Plans the homes that a deploy creates, with errors and warnings (docs/reference/orchestration/sticky-slots-and-volume-homes.md,
- * 24.10). Changes nothing.
+ * Plans the homes that a deploy creates, with errors and warnings (docs/reference/orchestration/homes.md, 24.6). Changes nothing.
  */
 public final class HomePlan {
   private final PlanHomesRequest request;
@@ -187,6 +185,10 @@ public final class HomePlan {
     if (volume == null || volume.getHasHome()) {
       return volume != null;
     }
+    if (volume.getPerNode() || isPerReplica(volume)) {
+      reasons.put(name, "each replica has its own");
+      return false;
+    }
     if (directories.contains(volume)) {
       if (!directories.isWritten(volume)) {
         return volume.getOwned() && directories.writtenNear(volume).anyMatch(this::mayHaveHome)
@@ -204,6 +206,11 @@ public final class HomePlan {
         + " need several nodes: each node has its own data"));
     return spread.isEmpty() && volume.getOwned()
         && volume.getCopiesList().stream().allMatch(copy -> VolumeNames.isLocal(copy.getDriver(), copy.getOptionsMap()));
+  }
+
+  private boolean isPerReplica(LocalVolume volume) {
+    return wanted.values().stream()
+        .anyMatch(spec -> mountsOf(spec, volume).anyMatch(mount -> VolumeNames.isPerReplica(mount, spec)));
   }
 
   private static boolean isSpread(ServiceSpec spec) {
@@ -243,44 +250,20 @@ public final class HomePlan {
     return volume.getUsersList().stream().flatMap(user -> user.getNodeIdsList().stream()).distinct().toList();
   }
 
-  /** The sticky label has kept these on their node. A home changes nothing for them, and outlives the label and the service. */
-  private boolean areSticky(List<LocalVolume> old, List<LocalVolume> group) {
-    return old.stream().allMatch(volume -> usedOn(volume).size() == 1 && volume.getUsersList().stream()
-            .allMatch(user -> Sticky.isOn(Optional.ofNullable(stored.get(user.getServiceName()))))) && isOnOneNode(group);
-  }
-
-  /** Other data pins these host directories anyway, and to the node where they are in use. */
-  private boolean followOtherData(List<LocalVolume> old, List<LocalVolume> group) {
-    return old.size() < group.size() && old.stream().allMatch(directories::contains) && isOnOneNode(group);
-  }
-
-  /** A warning is not enough for these: their user was told that any node would do. */
-  private boolean onlySeemShared(List<LocalVolume> old, List<LocalVolume> group) {
-    return countNodes(group) <= 1 && old.stream().allMatch(directories::contains)
-        && old.stream().anyMatch(directory -> directories.onlySeemsShared(directory, usedOn(directory)));
-  }
-
-  private static boolean isOnOneNode(List<LocalVolume> group) {
-    return countNodes(group) == 1;
-  }
-
-  private static long countNodes(List<LocalVolume> group) {
-    return group.stream()
-        .flatMap(volume -> volume.getNodeId().isEmpty() ? usedOn(volume).stream() : Stream.of(volume.getNodeId()))
-        .distinct().count();
+  private static boolean isOnSeveralNodes(LocalVolume volume) {
+    Stream<String> withFiles = VolumeNames.isDirectory(volume.getName())
+        ? volume.getPathsList().stream().filter(path -> path.getState() == HostPath.State.CONTENT).map(HostPath::getNodeId)
+        : volume.getCopiesList().stream().filter(copy -> !copy.getEmpty()).map(VolumeCopy::getNodeId);
+    return !usedOn(volume).isEmpty() && Stream.concat(usedOn(volume).stream(), withFiles).distinct().count() > 1;
   }
 
   private void decide(List<LocalVolume> group) {
     List<String> names = group.stream().map(LocalVolume::getName).toList();
     List<ServiceSpec> users =
         PlacementGroup.withPeers(wanted.values(), spec -> !Collections.disjoint(VolumeNames.of(spec), names));
-    List<LocalVolume> old = group.stream().filter(this::isUsedWithoutHome).toList();
-    if (!old.isEmpty() && !request.getKeepData() && !areSticky(old, group) && !followOtherData(old, group)
-        && !onlySeemShared(old, group)) {
-      leaveAlone(group, users);
-      users.stream().filter(this::joinsGroup).findFirst().filter(_ -> nodes.size() > 1).ifPresent(spec -> errors.add(
-          name(spec) + " joins a placement group, which could move tasks away from " + label(old.getFirst())
-              + ": deploy with --keep-data"));
+    if (group.stream().filter(this::isUsedWithoutHome).anyMatch(HomePlan::isOnSeveralNodes)) {
+      // The leader gives each running task a home of its own. A common one would choose among the copies.
+      group.forEach(volume -> reasons.put(volume.getName(), "several nodes have it"));
       return;
     }
     Map<String, LocalVolume> places = new LinkedHashMap<>();
@@ -335,22 +318,6 @@ public final class HomePlan {
         && !directories.unknownOn(volume, users).isEmpty();
   }
 
-  /** A home for any volume of the group could take a service away from the data that it has. */
-  private void leaveAlone(List<LocalVolume> group, List<ServiceSpec> users) {
-    for (LocalVolume volume : group.stream().filter(each -> !each.getHasHome()).toList()) {
-      reasons.put(volume.getName(), "it is already in use, and --keep-data would pin it");
-      // A slot that becomes sticky keeps the node that it is on.
-      users.stream().filter(Sticky::isOn).forEach(spec -> volume.getUsersList().stream()
-          .filter(user -> user.getServiceName().equals(name(spec))).flatMap(user -> user.getNodeIdsList().stream())
-          .forEach(nodeId -> checkConstraints(spec, volume, nodeId)));
-      if (nodes.values().stream().filter(node -> users.stream().anyMatch(spec -> allows(spec, node))).count() > 1) {
-        warnings.add(label(volume) + " has no home, so a task may start on a node that lacks its data: deploy once with "
-            + "--keep-data to keep it where it is used"
-            + ", or " + optOutHint(volume));
-      }
-    }
-  }
-
   private void checkHome(LocalVolume volume) {
     Optional<Node> node = Optional.ofNullable(nodes.get(volume.getNodeId()));
     if (NodeFitness.losesTasks(node)) {
@@ -396,11 +363,6 @@ public final class HomePlan {
    */
   private Optional<String> find(LocalVolume volume, List<ServiceSpec> users, Set<String> homes) {
     List<String> used = directories.isOnNoNode(volume) ? List.of() : usedOn(volume);
-    if (used.size() > 1) {
-      errors.add(label(volume) + " is in use on "
-          + used.stream().map(this::nodeName).sorted().collect(Collectors.joining(" and "))
-          + ", each with its own data: stop its services, and " + chooseHomeHint(volume));
-    }
     if (!used.isEmpty()) {
       return Optional.of(used.getFirst());
     }

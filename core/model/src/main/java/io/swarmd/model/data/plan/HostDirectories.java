@@ -117,20 +117,6 @@ final class HostDirectories {
     return spec.getTask().getPlacement().getPreferencesCount() > 0 || VolumeWriter.hasOneTaskPerNode(spec);
   }
 
-  /**
-   * Whether it involves a network mount, and a node that may get its tasks provably lacks its files. Release 0.6 left such a
-   * directory without a home.
-   *
-   * @param usedOn the nodes of its tasks
-   */
-  boolean onlySeemsShared(LocalVolume directory, List<String> usedOn) {
-    List<HostPath> paths = reachable(directory, users(directory));
-    return paths.stream().anyMatch(HostPath::getOnNetwork) && directory.getPathsList().stream()
-        .filter(path -> hasContent(path) && (usedOn.isEmpty() || usedOn.contains(path.getNodeId())))
-        .anyMatch(data -> paths.stream()
-            .anyMatch(other -> !other.getNodeId().equals(data.getNodeId()) && SharedPaths.lacksContentOf(data, other)));
-  }
-
   private static boolean hasContent(HostPath path) {
     return path.getState() == HostPath.State.CONTENT;
   }

@@ -4,6 +4,7 @@ import io.swarmd.api.Mount;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.BackupWarnings;
+import io.swarmd.model.data.Database;
 import io.swarmd.model.data.SlotVolumes;
 import io.swarmd.model.data.Sticky;
 import io.swarmd.model.data.VolumeNames;
@@ -40,8 +41,8 @@ public final class MountWarnings {
   }
 
   public static String ofUnknownImages(Collection<String> images) {
-    return "the VOLUME paths of " + String.join(", ", images) + " are unknown until the first pull, so data there is neither "
-        + "kept nor backed up unless a volume is mounted at exactly that path";
+    return "the VOLUME paths of " + String.join(", ", images) + " are unknown until the first pull, so data there may be neither "
+        + "pinned nor backed up unless a volume is mounted at exactly that path";
   }
 
   private Stream<Mount> added() {
@@ -53,15 +54,16 @@ public final class MountWarnings {
         + mount.getTarget() + " " + name + "\"";
   }
 
-  /** The dispatcher names the anonymous mounts of sticky slots. Outside of stacks they are what the user asked for. */
+  /** A database or a sticky slot gets a home for these. Outside of stacks they are what the user asked for. */
   private Stream<String> lostPaths(DeclaredVolumes image) {
     ServiceSpec spec = completed.spec();
-    boolean expectsData = completed.hasLastingSlots() && !Sticky.isOn(spec) && !Stack.of(spec.getAnnotations()).isEmpty();
+    boolean expectsData = completed.hasLastingSlots() && !Stack.of(spec.getAnnotations()).isEmpty();
     Stream<String> anonymous = completed.all().stream()
         .filter(mount -> expectsData && SlotVolumes.isAnonymous(mount) && !VolumeNames.hasOptedOut(mount))
         .map(ServiceMounts::path);
     return Stream.concat(anonymous,
-        image.paths().stream().filter(path -> completed.isLongRunning() && completed.at(path).isEmpty()));
+            image.paths().stream().filter(path -> completed.isLongRunning() && completed.at(path).isEmpty()))
+        .filter(path -> !Sticky.isOn(spec) && !new Database(spec).keepsDataAt(path));
   }
 
   private String lost(String path) {
@@ -69,7 +71,7 @@ public final class MountWarnings {
     String outside = completed.above(path).filter(mount -> !mount.getSource().isEmpty())
         .map(mount -> ", which is not part of " + mount.getSource() + (BackupLabels.isSet(mount) ? " or its backups" : ""))
         .orElse("");
-    return "each new task of " + name + " has an empty volume at " + path + origin + outside
+    return "on another node, a task of " + name + " has an empty volume at " + path + origin + outside
         + ": to keep its data, save the contents and mount a named volume there";
   }
 

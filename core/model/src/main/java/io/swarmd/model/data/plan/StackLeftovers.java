@@ -13,7 +13,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Checks the services and volumes that a stack's files no longer contain.
@@ -46,7 +45,7 @@ record StackLeftovers(PlanHomesRequest request, Map<String, Service> stored, Pla
         && old.mount().getTarget().equals(writer.mount().getTarget()) && Renames.mayBeRenamed(old.spec(), writer.spec());
   }
 
-  /** A volume may have been renamed, or the project moved. Its tasks would then start without data. */
+  /** A volume may have been renamed. Its tasks would then start without data. */
   void checkVolume(LocalVolume old) {
     String name = old.getName();
     boolean isOfStack = name.startsWith(request.getStack() + "_") || name.startsWith(request.getStack() + ":");
@@ -54,30 +53,11 @@ record StackLeftovers(PlanHomesRequest request, Map<String, Service> stored, Pla
       return;
     }
     String what = VolumeNames.describe(name) + " on " + old.getNodeName();
-    successors(name).filter(next -> VolumeNames.isDirectory(name) && isNewDirectoryElsewhere(next, old)).findFirst()
-        .ifPresent(next -> plan.addErrors("the stack has its data in " + what + ", and would get " + VolumeNames.describe(next)
-            + " of another node: deploy from there, or copy the files and run \"swarmctl volume home " + next + " NODE\""));
     if (old.getUsersList().stream().allMatch(user -> stored.containsKey(user.getServiceName()))
         && request.getServicesList().stream().noneMatch(spec -> VolumeNames.of(spec).contains(name))) {
       plan.addWarnings("the stack no longer mounts " + what + ", whose data stays there: " + Renames.reuseHint(name)
           + "; \"swarmctl volume forget " + name + "\" dismisses this warning");
     }
-  }
-
-  private boolean isNewDirectoryElsewhere(String name, LocalVolume old) {
-    return VolumeNames.isDirectory(name) && request.getNamesList().contains(name) && plan.getGroupsList().stream()
-        .anyMatch(group -> group.getFreshList().contains(name) && !group.getNodeId().equals(old.getNodeId()));
-  }
-
-  /** The sources that services will mount where they now mount this one. */
-  private Stream<String> successors(String name) {
-    return request.getServicesList().stream().flatMap(spec -> VolumeWriter.mounts(spec).stream()
-        .filter(mount -> mountsAt(spec, mount.getTarget(), name)).flatMap(mount -> VolumeNames.mounted(mount, spec).stream()));
-  }
-
-  private boolean mountsAt(ServiceSpec spec, String target, String name) {
-    return storedSpec(spec).stream().flatMap(old -> VolumeWriter.mounts(old).stream())
-        .anyMatch(old -> old.getTarget().equals(target) && VolumeNames.mounted(old, spec).contains(name));
   }
 
   private Optional<ServiceSpec> storedSpec(ServiceSpec spec) {

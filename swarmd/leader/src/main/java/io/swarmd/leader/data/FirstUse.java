@@ -13,15 +13,14 @@ import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.control.Reconciler;
 import io.swarmd.store.data.Homes;
-import io.swarmd.store.data.NewDirectories;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Records that a task has run with a new directory, so that no later task replaces a lost one with an empty one. */
-final class CreatedDirectories extends Reconciler<String> {
+/** Records that a task has run with a new home. Later tasks then neither choose another node, nor create a lost directory. */
+final class FirstUse extends Reconciler<String> {
 
-  static final String NAME = "created-directories";
+  static final String NAME = "first-use";
 
   @Override
   public String name() {
@@ -40,10 +39,14 @@ final class CreatedDirectories extends Reconciler<String> {
 
   private static List<Home> affected(Change<?> change, StoreView after) {
     return switch (change.object()) {
-      case Task task when task.getSpec().getContainer().getMountsCount() > 0 && hasRun(task) -> NewDirectories.of(task, after);
-      case Resource resource -> Home.of(resource).filter(Home::toCreate).stream().toList();
+      case Task task when hasRun(task) -> Homes.of(task, after).stream().filter(FirstUse::isNew).toList();
+      case Resource resource -> Home.of(resource).filter(FirstUse::isNew).stream().toList();
       default -> List.of();
     };
+  }
+
+  private static boolean isNew(Home home) {
+    return home.toCreate() || home.isUnused();
   }
 
   private static boolean hasRun(Task task) {
@@ -52,7 +55,7 @@ final class CreatedDirectories extends Reconciler<String> {
 
   @Override
   protected void restart(StoreView view, Instant now) {
-    Homes.all(view).stream().filter(Home::toCreate).forEach(home -> enqueue(home.id()));
+    Homes.all(view).stream().filter(FirstUse::isNew).forEach(home -> enqueue(home.id()));
   }
 
   @Override
@@ -63,15 +66,15 @@ final class CreatedDirectories extends Reconciler<String> {
   @Override
   protected void reconcile(String id, StoreView view, Instant now) {
     Optional<Resource> stored = view.get(Table.RESOURCE, id);
-    stored.flatMap(Home::of).filter(home -> home.toCreate() && !home.isForgotten() && isUsed(home, stored.get(), view))
-        .map(home -> home.withToCreate(false).resource(stored))
+    stored.flatMap(Home::of).filter(home -> isNew(home) && !home.isForgotten() && isUsed(home, stored.get(), view))
+        .map(home -> home.withToCreate(false).withUnused(false).resource(stored))
         .ifPresent(used -> write(id, new Unit(id, List.of(new Unit.Update<>(Table.RESOURCE, used)))));
   }
 
   /** A job that completed before a user reset the home does not count. */
   private static boolean isUsed(Home home, Resource stored, StoreView view) {
     return view.find(Index.TASK_BY_NODE, home.nodeId()).stream()
-        .filter(task -> hasRun(task) && Homes.mountedBy(task).contains(home.name())).anyMatch(task -> TaskStates.onAgent(task)
+        .filter(task -> hasRun(task) && Homes.isUsedBy(home, task)).anyMatch(task -> TaskStates.onAgent(task)
             || task.getMeta().getVersion().getIndex() > stored.getMeta().getVersion().getIndex());
   }
 }

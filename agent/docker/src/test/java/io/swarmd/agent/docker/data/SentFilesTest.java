@@ -1,0 +1,90 @@
+package io.swarmd.agent.docker.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.swarmd.api.v1.FileUpdate;
+import io.swarmd.api.v1.PackedFile;
+import io.swarmd.api.v1.PackedFolder;
+import io.swarmd.model.data.FileMerge;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SentFilesTest {
+
+  @TempDir private Path root;
+  private Path directory;
+  private SentFiles files;
+
+  @BeforeEach
+  void firstCopy() throws IOException {
+    directory = Files.createDirectories(root.resolve("data"));
+    files = new SentFiles(directory, root.resolve("record"));
+    Files.writeString(directory.resolve("app.conf"), "1");
+    send(file("app.conf", "1"));
+  }
+
+  private static PackedFile file(String name, String content) {
+    return PackedFile.newBuilder().setName(name).setContent(ByteString.copyFromUtf8(content)).build();
+  }
+
+  private static PackedFile folder(String name, PackedFile... inner) {
+    return PackedFile.newBuilder().setName(name).setFolder(PackedFolder.newBuilder().addAllFiles(List.of(inner))).build();
+  }
+
+  private void send(PackedFile... inner) throws IOException {
+    files.update(folder("", inner), (file, path) -> {
+      if (file.hasFolder()) {
+        Files.createDirectory(path);
+      } else {
+        Files.write(path, file.getContent().toByteArray());
+      }
+    });
+  }
+
+  private List<String> conflicts(PackedFile... inner) throws IOException {
+    return files.conflicts(FileUpdate.newBuilder().putAllFiles(FileMerge.digests(folder("", inner))).build());
+  }
+
+  @Test
+  void changedFileArrivesAndRollsBackButNoneIsDeleted() throws IOException {
+    send(file("app.conf", "2"), folder("rules", folder("more", file("a", "new"))));
+    assertThat(directory.resolve("app.conf")).hasContent("2");
+
+    send(file("app.conf", "1"));
+    assertThat(directory.resolve("app.conf")).hasContent("1");
+    assertThat(directory.resolve("rules/more/a")).hasContent("new");
+  }
+
+  @Test
+  void fileThatTheNodeHasChangedOrCreatedIsNeverOverwritten() throws IOException {
+    Files.writeString(directory.resolve("app.conf"), "by the task");
+    Files.writeString(directory.resolve("state"), "by the task");
+
+    assertThat(conflicts(file("app.conf", "1"))).isEmpty();
+    assertThat(conflicts(file("app.conf", "by the task"))).isEmpty();
+    assertThat(conflicts(file("app.conf", "2"), file("state", "mine"))).containsExactly("app.conf", "state");
+    send(file("app.conf", "2"), file("state", "mine"));
+    assertThat(List.of("app.conf", "state")).allSatisfy(name -> assertThat(directory.resolve(name)).hasContent("by the task"));
+  }
+
+  @Test
+  void nothingIsWrittenThroughALinkOrIntoADatabase() throws IOException {
+    Path outside = Files.createDirectories(root.resolve("outside"));
+    Files.createSymbolicLink(directory.resolve("link"), outside);
+    Files.writeString(Files.createDirectories(directory.resolve("pg")).resolve("PG_VERSION"), "17");
+    Files.writeString(directory.resolve("app.db"), "SQLite format 3");
+    PackedFile[] sent = {folder("link", file("a", "1")), folder("pg", file("a", "1")), file("app.db-wal", "1")};
+
+    assertThat(conflicts(sent)).containsExactly("app.db-wal", "link/a", "pg/a");
+    send(sent);
+    assertThat(outside).isEmptyDirectory();
+    assertThat(directory.resolve("pg/a")).doesNotExist();
+    assertThat(directory.resolve("app.db-wal")).doesNotExist();
+  }
+}

@@ -1,0 +1,86 @@
+package io.swarmd.swarmd.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.swarmd.api.Mount;
+import io.swarmd.api.Resource;
+import io.swarmd.api.Service;
+import io.swarmd.api.v1.VolumeClaim;
+import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.data.Home;
+import io.swarmd.model.data.HomeData;
+import io.swarmd.model.data.Sticky;
+import io.swarmd.model.record.InternalResources;
+import io.swarmd.model.release.Release;
+import io.swarmd.store.Table;
+import io.swarmd.store.data.Homes;
+import io.swarmd.store.simulated.StoreFixture;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class SlotHomesTest {
+
+  private static final String KIND = "swarmd.sticky-slot";
+
+  private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
+  private final StoreFixture store = StoreFixture.leading(environment);
+
+  private void storeService(boolean isSticky) {
+    Service.Builder service = Service.newBuilder().setId("db-id");
+    service.getSpecBuilder().getReplicatedBuilder().setReplicas(2);
+    service.getSpecBuilder().getAnnotationsBuilder().setName("db").putLabels(Sticky.LABEL, Boolean.toString(isSticky));
+    service.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage("db")
+        .addMounts(Mount.newBuilder().setType(Mount.Type.VOLUME).setSource("data").setTarget("/data"));
+    store.commit(service.build());
+    store.commit(InternalResources.extension(KIND, "slots"));
+  }
+
+  private void storeSlot(int slot, String node, Map<String, String> claims) {
+    Resource.Builder resource = Resource.newBuilder().setId(KIND + ".db-id." + slot).setKind(KIND);
+    resource.getAnnotationsBuilder().setName(resource.getId()).putAllLabels(claims)
+        .putAllLabels(Map.of("service", "db-id", "slot", Integer.toString(slot), "node", node + "-id", "node-name", node));
+    store.commit(resource.build());
+  }
+
+  private List<Home> migrate() {
+    CompletableFuture<Void> end = new StoreMigrator(store.store(), environment.newLoop("migrations"),
+        List.of(new SlotHomes("slot-homes", Release.CURRENT))).migrate();
+    environment.runFor(Duration.ofSeconds(1));
+    assertThat(end).isCompleted();
+    assertThat(store.view().all(Table.RESOURCE)).map(Resource::getKind).doesNotContain(KIND);
+    assertThat(store.view().get(Table.EXTENSION, KIND)).isEmpty();
+    return List.copyOf(Homes.all(store.view()));
+  }
+
+  @Test
+  void eachSlotKeepsItsNodeAndTheIdentityOfItsData() {
+    storeService(true);
+    storeSlot(1, "a", Map.of("data-state.data", "CONFIRMED", "data-identity.data", "first", "data-generation.data", "3"));
+    storeSlot(2, "b", Map.of());
+
+    List<Home> homes = migrate();
+
+    assertThat(homes).extracting(Home::name, Home::nodeId, Home::nodeName, Home::data).containsExactly(
+        tuple("db.1@data", "a-id", "a", HomeData.confirmed("first", 3)), tuple("db.2@data", "b-id", "b", HomeData.NEW));
+  }
+
+  @Test
+  void slotOfARestoredSwarmIsStillToBeVerified() {
+    storeService(true);
+    storeSlot(1, "a", Map.of("data-state", "UNVERIFIED"));
+
+    assertThat(migrate()).singleElement().extracting(home -> home.data().state()).isEqualTo(VolumeClaim.State.UNVERIFIED);
+  }
+
+  @Test
+  void slotOfAServiceThatIsNoLongerStickyGetsNoHome() {
+    storeService(false);
+    storeSlot(1, "a", Map.of());
+
+    assertThat(migrate()).isEmpty();
+  }
+}
