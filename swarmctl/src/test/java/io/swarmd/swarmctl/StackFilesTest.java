@@ -172,12 +172,12 @@ class StackFilesTest {
   void oversizedBindIsRejectedEverywhere() throws IOException {
     writeNoise("big/noise", 1100 << 10);
 
-    assertRejected(
-        "cannot send ./big with the stack: it has 1100 KiB packed, and the limit is 1000 KiB; put it into the image, or "
-        + "mount a volume", web("./big:/big:ro"), FROM_A_LAPTOP);
+    String tooLarge = "cannot send ./big with the stack: it has 1100 KiB packed, and the limit is 1000 KiB; put it into the "
+        + "image, or mount a volume";
+    assertRejected(tooLarge, web("./big:/big:ro"), FROM_A_LAPTOP);
     assertRejected("mounts ./missing, which does not exist: create it, or remove the mount", web("./missing:/m:ro"),
         FROM_A_LAPTOP);
-    assertRejected("cannot send ./big with the stack", web("./big:/big:ro"));
+    assertRejected(tooLarge, web("./big:/big:ro"));
   }
 
   @Test

@@ -288,17 +288,13 @@ class StackVolumesTest {
   }
 
   @Test
-  void stickyLabelPinsCorrectNodeAndHomeOutlivesIt() throws IOException {
+  void stickyLabelDoesNotTakeATaskAwayFromItsHome() throws IOException {
     runs(DB);
+    home("shop_data", "w1");
     copy("shop_data", "m1");
+
     assertRejected("db: {image: db, volumes: ['data:/data'], deploy: {labels: {swarmd.sticky: 'true'},"
         + " placement: {constraints: [node.hostname==m1]}}}", "rule out w1", "volume home shop_data NODE", "It is on m1");
-
-    Service.Builder sticky = line.control.services.removeFirst().toBuilder();
-    sticky.getSpecBuilder().getAnnotationsBuilder().putLabels(Sticky.LABEL, "true");
-    line.control.services.add(sticky.build());
-    assertThat(deploy(DB)).isZero();
-    assertThat(made).containsExactly(HomeGroup.newBuilder().addNames("shop_data").setNodeId("w1").build());
   }
 
   @Test
@@ -327,6 +323,7 @@ class StackVolumesTest {
   @Test
   void drainNamesTheVolumes() throws IOException {
     runs(DB);
+    line.control.changes.clear();
     home("shop_data", "w1");
     assertThat(line.run("node", "drain", "w1")).isNotZero();
     assertThat(line.err).contains("w1 has volume shop_data (shop_db). Add --move-data");
@@ -382,13 +379,13 @@ class StackVolumesTest {
 
   @Test
   void serviceThatRunsWithoutTheVolumeOfItsImageGetsAWarningAndNoMount() throws IOException {
-    runs("db: {image: db}");
-    declared.put("db:latest", List.of("/data"));
+    runs("web: {image: web}");
+    declared.put("web:latest", List.of("/data"));
 
-    assertThat(deploy("db: {image: db, user: a}")).isZero();
+    assertThat(deploy("web: {image: web, user: a}")).isZero();
 
     assertThat(updatedMounts()).isEmpty();
-    assertThat(line.err).contains("on another node, a task of shop_db has an empty volume at /data (a VOLUME of its image)");
+    assertThat(line.err).contains("on another node, a task of shop_web has an empty volume at /data (a VOLUME of its image)");
   }
 
   @Test

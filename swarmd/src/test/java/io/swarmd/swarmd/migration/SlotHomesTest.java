@@ -48,7 +48,7 @@ class SlotHomesTest {
 
   private List<Home> migrate() {
     CompletableFuture<Void> end = new StoreMigrator(store.store(), environment.newLoop("migrations"),
-        List.of(new SlotHomes("slot-homes", Release.CURRENT))).migrate();
+        List.of(new SlotHomes("slot-homes", new Release(7)))).migrate();
     environment.runFor(Duration.ofSeconds(1));
     assertThat(end).isCompleted();
     assertThat(store.view().all(Table.RESOURCE)).map(Resource::getKind).doesNotContain(KIND);

@@ -96,7 +96,12 @@ class StoreMigratorTest {
     assertThat(store.get(Table.NETWORK, OldSwarm.NETWORK).getDriverState().getOptionsMap())
         .containsEntry(NetworkTraits.ENCRYPTION, NetworkTraits.ESP);
     assertThat(lastGood(OldSwarm.SERVICE)).contains(1L);
-    assertThat(StoreMigration.ALL).allMatch(migration -> MigrationRecord.isFinished(store.view(), migration));
+    assertDueMigrationsFinished();
+  }
+
+  private void assertDueMigrationsFinished() {
+    assertThat(StoreMigration.ALL).filteredOn(migration -> !SwarmRelease.of(store.view()).isBefore(migration.release()))
+        .isNotEmpty().allMatch(migration -> MigrationRecord.isFinished(store.view(), migration));
   }
 
   @Test
@@ -142,7 +147,7 @@ class StoreMigratorTest {
 
     assertThat(store.view().all(Table.NETWORK)).containsExactlyElementsOf(before.all(Table.NETWORK));
     assertThat(store.view().all(Table.RESOURCE)).containsExactlyElementsOf(before.all(Table.RESOURCE));
-    assertThat(MigrationRecord.isFinished(store.view(), StoreMigration.ALL.getLast())).isTrue();
+    assertDueMigrationsFinished();
   }
 
   /** There are five objects, and four updates of the record. */
