@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The rules of docs/reference/orchestration/generated-mounts.md, for the requests of both clients. */
 class GeneratedMountsTest {
 
-  private static final String NAME = "shop_db";
+  private static final String NAME = "shop_app";
 
   private DeclaredVolumes image = declaring();
   private final List<String> pulledOn = new ArrayList<>();
@@ -143,7 +143,7 @@ class GeneratedMountsTest {
     ServiceSpec first = swarmctl(file());
     image = declaring();
     assertThat(swarmctl(file())).as("the next image has no VOLUME").isEqualTo(first);
-    assertThat(warnings).singleElement().asString().contains("--mount-rm /data shop_db");
+    assertThat(warnings).singleElement().asString().contains("--mount-rm /data shop_app");
     assertThat(send(update(file()))).as("a client that does not say what it means").isEqualTo(first);
     assertThat(warnings).singleElement().asString().contains("keeps its volume at /data");
     assertThat(send(update(file()).setKeepGeneratedMounts(BoolValue.of(false)))).isEqualTo(file());

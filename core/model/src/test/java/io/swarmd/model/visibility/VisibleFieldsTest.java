@@ -29,7 +29,7 @@ class VisibleFieldsTest {
       "EncryptionKey.key", "EncryptionKey.subsystem", "RootCA.ca_key", "RootRotation.ca_key",
       "UserCA.certificate", "UserCA.key", "UserCA.provider_digest", "SecretSpec.data",
       "VolumeClaim.identity", "VolumeClaim.move_id", "VolumeClaim.name", "VolumeClaim.node_id", "VolumeClaim.node_name",
-      "VolumeClaim.obstacle", "VolumeClaim.slot", "TaskMove.old_task_id");
+      "VolumeClaim.obstacle", "VolumeClaim.slot", "TaskMove.old_task_id", "ContainerStatus.anonymous_volumes");
 
   /** If this fails for a new field, add the field to a list of {@link VisibleFields}, or to the hidden ones above. */
   @Test
