@@ -61,7 +61,10 @@ record TaskVolumes(TaskContainer wanted, PayloadTemplates payloads, DockerExecut
 
   /** Keeps the anonymous volumes of a container that has run for its slot, and returns them as its status has them. */
   List<String> keepAnonymous(Container container) {
-    return context.moves().anonymous().filter(_ -> !container.isNew()).stream()
+    if (container.isNew()) {
+      return List.of();
+    }
+    return context.moves().anonymous().stream()
         .flatMap(kept -> kept.keep(wanted.task(), container.anonymousVolumes()).stream()).map(AnonymousVolume::toString).toList();
   }
 

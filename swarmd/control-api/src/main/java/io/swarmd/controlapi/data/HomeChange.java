@@ -71,9 +71,9 @@ record HomeChange(Transaction tx, Optional<Node> node) {
   /** The user has chosen among the copies, for all services that may run on that node. Sticky replicas keep their own. */
   private void removeOwnHomes(String name) {
     for (Home own : Homes.records(tx)) {
-      Optional<Replica> replica = Replica.in(own.name()).filter(_ -> own.localName().equals(name));
-      if (replica.isPresent() && tx.byName(Table.SERVICE, replica.get().service()).stream().map(Service::getSpec)
-          .allMatch(this::followsChoice)) {
+      Optional<Replica> replica = Replica.in(own.name());
+      if (replica.isPresent() && own.localName().equals(name)
+          && tx.byName(Table.SERVICE, replica.get().service()).stream().map(Service::getSpec).allMatch(this::followsChoice)) {
         tx.delete(Table.RESOURCE, own.id());
       }
     }

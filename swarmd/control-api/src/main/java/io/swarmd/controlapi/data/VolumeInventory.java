@@ -133,7 +133,7 @@ public record VolumeInventory(Environment environment, Store store, ManagerGroup
   private static void assignToReplicas(Map<String, List<VolumeCopy>> copies, Set<String> names, StoreView view) {
     Set<VolumeCopy> assigned = new HashSet<>();
     for (String name : names) {
-      Homes.named(name, view).filter(_ -> Replica.in(name).isPresent()).ifPresent(home -> {
+      Homes.named(name, view).filter(home -> Replica.in(home.name()).isPresent()).ifPresent(home -> {
         List<VolumeCopy> own = copies.getOrDefault(home.localName(), List.of()).stream()
             .filter(copy -> copy.getNodeId().equals(home.nodeId())).toList();
         copies.put(name, new ArrayList<>(own));

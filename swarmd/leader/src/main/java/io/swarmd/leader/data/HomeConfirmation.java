@@ -1,7 +1,5 @@
 package io.swarmd.leader.data;
 
-import static io.swarmd.api.v1.VolumeClaim.State.NEW;
-
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Resource;

@@ -173,7 +173,7 @@ final class HomeSearch {
     }
     // Constraints that rule out the only copy make the task wait. Unrelated files may have the same path as a directory.
     boolean mayBeUnknown = VolumeNames.isDirectory(data.name());
-    Optional<String> only = copies.stream().findFirst().filter(_ -> copies.size() == 1 && !mayBeUnknown);
+    Optional<String> only = copies.size() == 1 && !mayBeUnknown ? copies.stream().findFirst() : Optional.empty();
     return place(Home.undecided(data.name()), node.or(() -> only).or(() -> placeOfSlot(data)), data);
   }
 

@@ -264,7 +264,10 @@ public final class SimulatedTask implements TaskController {
 
   @Override
   public Optional<ContainerStatus> containerStatus() {
-    return machine.data().anonymousVolume(task).filter(_ -> runs > 0)
+    if (runs == 0) {
+      return Optional.empty();
+    }
+    return machine.data().anonymousVolume(task)
         .map(volume -> ContainerStatus.newBuilder().addAnonymousVolumes(volume.toString()).build());
   }
 

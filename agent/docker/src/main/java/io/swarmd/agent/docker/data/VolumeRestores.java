@@ -53,7 +53,7 @@ final class VolumeRestores {
           || new HostPathExchange(spare, exchange.download(), run.getId()).phase() != HostPathExchange.Phase.NEW) {
         return;
       }
-      Optional<Volume> present = moves.volumes().find(DataFiles.nameIn(call)).filter(_ -> hostPath.isEmpty());
+      Optional<Volume> present = hostPath.isEmpty() ? moves.volumes().find(DataFiles.nameIn(call)) : Optional.empty();
       if (present.isPresent()) {
         requireExchangeable(present.get(), spare);
       }
