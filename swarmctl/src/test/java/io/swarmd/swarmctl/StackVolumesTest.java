@@ -404,4 +404,21 @@ class StackVolumesTest {
     assertThat(line.run("stack", "rm", "--volumes", "--yes", "shop")).as(line.err).isZero();
     assertThat(volumes).containsOnlyKeys("shop_external", "shop_shared");
   }
+
+  @Test
+  void filesThatAMoveHasLeftInTheCheckoutAreSentOnlyIfTheUserHasChangedThem() throws IOException {
+    Path uploads = Files.createDirectory(directory.resolve("uploads"));
+    Files.writeString(uploads.resolve("deleted since"), "old");
+    String service = "web: {image: web, volumes: ['./uploads:/uploads']}";
+    runs(service);
+    home("shop:" + uploads, "w1");
+    VolumeCopy.Builder left = copy("shop:" + uploads, "m1");
+
+    assertThat(deploy(service)).isZero();
+    assertThat(line.deploys.last().getConfigsCount() + line.deploys.last().getSecretsCount()).isZero();
+
+    left.setIrreplaceable(true);
+    assertThat(deploy(service)).isZero();
+    assertThat(line.deploys.last().getConfigsCount() + line.deploys.last().getSecretsCount()).isOne();
+  }
 }

@@ -406,7 +406,7 @@ final class ProjectBinds {
   /** Where there is nothing to send, services keep what they refer to, so that they do not restart. */
   private void sendChanges(Bind bind, Path directory) {
     String name = UploadedFileName.of(project.name(), relative(directory), true);
-    if (hasEntries(directory) && !holdsDatabase(directory)) {
+    if (hasEntries(directory) && !holdsDatabase(directory) && !isOldCopy(directory)) {
       sendFiles(bind, directory);
     } else if (isUsedSecret(name) || isUsedConfig(name)) {
       change(bind, spec -> addReference(spec, name, isUsedSecret(name), Optional.empty(), bind));
@@ -414,6 +414,13 @@ final class ProjectBinds {
       warnIf(Files.isRegularFile(directory), bind,
           "is a writable file on its node, which does not receive changes to " + displayPath(directory));
     }
+  }
+
+  /** The files that a move has left in the checkout are outdated data, and no changes of the user. */
+  private boolean isOldCopy(Path directory) {
+    String name = project.name() + ":" + withSlashes(directory);
+    return stored.homes().stream().anyMatch(home -> home.getName().equals(name)) && mayUseInPlace.test(directory)
+        && stored.hasOldCopy(name);
   }
 
   private static boolean hasEntries(Path directory) {

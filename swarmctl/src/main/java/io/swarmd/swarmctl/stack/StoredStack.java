@@ -31,9 +31,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What the translation of a project needs to know of the cluster. It is read once, in one round trip. */
+/** What the translation of a project needs to know of the cluster. Most is read once, in one round trip. */
 final class StoredStack {
 
+  private final Invocation in;
   private final Map<String, Service> services = new LinkedHashMap<>();
   private final List<Network> networks;
   private final CurrentManagers managers;
@@ -44,6 +45,7 @@ final class StoredStack {
   private final ListLocalVolumesResponse data;
 
   StoredStack(Invocation in, Project project, StackSpecs wanted) {
+    this.in = in;
     boolean mountsPaths = wanted.services.values().stream().flatMap(spec -> VolumeWriter.mounts(spec).stream())
         .anyMatch(mount -> ProjectBinds.isInProject(project, mount));
     managers = CurrentManagers.query(in);
@@ -103,6 +105,13 @@ final class StoredStack {
   /** Whether that is the manager which this client has called. */
   boolean isOnCalledManager(LocalVolume home) {
     return home.getNodeId().equals(data.getNodeId());
+  }
+
+  /** Whether the called manager still has the files that a move has copied away from it, unchanged. Asks the nodes. */
+  boolean hasOldCopy(String name) {
+    return LocalVolumes.list(in, ListLocalVolumesRequest.newBuilder().addNames(name).setCheckReplaceable(true)).getVolumesList()
+        .stream().flatMap(volume -> volume.getCopiesList().stream())
+        .anyMatch(copy -> copy.getNodeId().equals(data.getNodeId()) && !copy.getIrreplaceable());
   }
 
   boolean hasNetwork(String name) {

@@ -94,6 +94,7 @@ public record VolumeInventory(Environment environment, Store store, ManagerGroup
       List<String> requested = all ? List.of()
           : local.stream().filter(name -> rights.admin() || !VolumeNames.isDirectory(name)).toList();
       LocalVolumesCall call = LocalVolumesCall.newBuilder().addAllNames(requested).setMeasure(request.getMeasure())
+          .setCheckReplaceable(request.getCheckReplaceable())
           .addAllPaths(local.stream().filter(name -> VolumeNames.isDirectory(name) && rights.mayMount(name)).toList()).build();
       queryNodes(call, view, response, answers).stream().filter(copy -> all
               ? (visible.test(copy.getName()) || local.contains(copy.getName()))
