@@ -28,10 +28,12 @@ class SecretFileTest {
     log.addAppender(written);
     try {
       ConfigurationFile.prependTo(file, List.of());
-      return written.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     } finally {
       log.detachAppender(written);
     }
+    // Other tests write to the same logger at the same time.
+    return List.copyOf(written.list).stream().map(ILoggingEvent::getFormattedMessage)
+        .filter(message -> message.contains(directory.toString())).toList();
   }
 
   @Test
