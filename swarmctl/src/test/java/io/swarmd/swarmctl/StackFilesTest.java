@@ -338,4 +338,31 @@ class StackFilesTest {
     line.control.services.clear();
     assertThat(container(deploy(both)).getMountsList()).extracting(Mount::getSource).containsExactly(directory + "/www");
   }
+
+  @Test
+  void readerOfADirectoryAboveDataStaysWithTheData() throws IOException {
+    write("www/uploads/a", "rw-r--r--", "a");
+    ServiceSpec.Builder running = deploy("web: {image: nginx}").toBuilder();
+    ContainerSpec.Builder mounts = running.getTaskBuilder().getContainerBuilder();
+    mounts.addMountsBuilder().setSource("/srv/shop/www").setTarget("/www").setReadonly(true);
+    mounts.addMountsBuilder().setSource("/srv/shop/www/uploads").setTarget("/uploads");
+    line.control.services.clear();
+    keep(running.build());
+
+    assertThat(container(deploy(web("./www:/www:ro", "./www/uploads:/uploads"), FROM_A_LAPTOP)).getMountsList())
+        .extracting(Mount::getSource).containsExactly("/srv/shop/www", "/srv/shop/www/uploads");
+    assertThat(line.err).contains("changes to ./www are not sent");
+  }
+
+  @Test
+  void localDataThatCannotBeSentDoesNotBlockLaterDeploys() throws IOException {
+    write("data/a", "rw-r--r--", "a");
+    ServiceSpec first = deploy(web("./data:/data"), FROM_A_LAPTOP);
+    line.control.services.clear();
+    keep(first);
+    writeNoise("data/noise", 1100 << 10);
+
+    assertThat(container(deploy(web("./data:/data"), FROM_A_LAPTOP))).isEqualTo(container(first));
+    assertThat(line.err).contains("does not receive changes to ./data: it has 1100 KiB packed");
+  }
 }

@@ -421,4 +421,33 @@ class StackVolumesTest {
     assertThat(deploy(service)).isZero();
     assertThat(line.deploys.last().getConfigsCount() + line.deploys.last().getSecretsCount()).isOne();
   }
+
+  @Test
+  void removalWithVolumesKeepsOneThatHasBecomeExternalAndFindsThoseOfRemovedServices() throws IOException {
+    runs(DB);
+    line.control.services.replaceAll(service -> {
+      Service.Builder external = service.toBuilder();
+      external.getSpecBuilder().getTaskBuilder().getContainerBuilder().getMountsBuilder(0).clearVolumeOptions();
+      return external.build();
+    });
+    copy("shop_data", "w1").setStack("shop");
+    volume("shop_old.1@anonymous").setHasHome(true).setTarget("/data").setStack("shop");
+    volume("shop_eu_db.1@anonymous").setHasHome(true).setTarget("/data").setStack("shop_eu");
+
+    assertThat(line.run("stack", "rm", "--volumes", "--yes", "shop")).as(line.err).isZero();
+    assertThat(volumes).containsOnlyKeys("shop_data", "shop_eu_db.1@anonymous");
+  }
+
+  @Test
+  void directoryThatIsMissingOnItsNodeIsReplacedOnlyOnRequest() throws IOException {
+    Path rows = Files.createDirectory(directory.resolve("rows"));
+    runs("db: {image: db, volumes: ['/unmounted/rows:/data']}");
+    home("shop:/unmounted/rows", "m1");
+    String service = "db: {image: db, volumes: ['./rows:/data']}";
+    assertRejected(service, "has its data in /unmounted/rows, which is missing", "swarmctl volume home shop:" + rows + " NODE");
+
+    home("shop:" + rows, "m1");
+    assertThat(deploy(service)).as(line.err).isZero();
+    assertThat(updatedMounts()).extracting(Mount::getSource).containsExactly(rows.toString());
+  }
 }

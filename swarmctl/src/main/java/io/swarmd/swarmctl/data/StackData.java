@@ -1,5 +1,6 @@
 package io.swarmd.swarmctl.data;
 
+import io.swarmd.api.Mount;
 import io.swarmd.api.Service;
 import io.swarmd.api.v1.ListLocalVolumesRequest;
 import io.swarmd.api.v1.ListLocalVolumesResponse;
@@ -9,6 +10,7 @@ import io.swarmd.api.v1.SetHomeRequest;
 import io.swarmd.api.v1.VolumeUser;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.data.VolumeText;
+import io.swarmd.model.data.VolumeWriter;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.swarmctl.command.Flag;
@@ -30,7 +32,12 @@ public record StackData(Invocation in, List<String> volumes, List<String> direct
   public static StackData confirmed(Invocation in, String stack, List<Service> services) {
     Set<String> ids = services.stream().map(Service::getId).collect(Collectors.toSet());
     ListLocalVolumesResponse listed = LocalVolumes.list(in, ListLocalVolumesRequest.newBuilder().setMeasure(true));
-    List<LocalVolume> own = listed.getVolumesList().stream().filter(volume -> belongsTo(stack, volume, ids))
+    // A volume keeps the stack's label after the file has declared it external.
+    Set<String> external = services.stream().flatMap(service -> VolumeWriter.mounts(service.getSpec()).stream())
+        .filter(mount -> mount.getType() == Mount.Type.VOLUME && !mount.getVolumeOptions().containsLabels(Stack.LABEL))
+        .map(Mount::getSource).collect(Collectors.toSet());
+    List<LocalVolume> own = listed.getVolumesList().stream()
+        .filter(volume -> belongsTo(stack, volume) && !external.contains(VolumeNames.local(volume.getName())))
         .filter(volume -> volume.getUsersList().stream().map(VolumeUser::getServiceId).allMatch(ids::contains)).toList();
     List<LocalVolume> volumes = own.stream().filter(volume -> !VolumeNames.isDirectory(volume.getName())).toList();
     List<LocalVolume> directories = own.stream().filter(volume -> VolumeNames.isDirectory(volume.getName())).toList();
@@ -45,13 +52,13 @@ public record StackData(Invocation in, List<String> volumes, List<String> direct
     return new StackData(in, names(volumes), names(directories));
   }
 
-  private static boolean belongsTo(String stack, LocalVolume volume, Set<String> serviceIds) {
+  private static boolean belongsTo(String stack, LocalVolume volume) {
     String local = VolumeNames.local(volume.getName());
     if (VolumeNames.isDirectory(local)) {
       return volume.getHasHome() && Stack.of(VolumeNames.owner(local)).equals(stack);
     }
     if (!volume.getTarget().isEmpty()) {
-      return volume.getUsersList().stream().map(VolumeUser::getServiceId).anyMatch(serviceIds::contains);
+      return volume.getStack().equals(stack);
     }
     // An external volume lacks the label, and the name alone may be that of another stack.
     return volume.getCopiesCount() > 0 && volume.getCopiesList().stream().allMatch(copy -> copy.getStack().equals(stack));

@@ -13,9 +13,9 @@ import io.swarmd.compose.problem.Problem;
 import io.swarmd.compose.project.Project;
 import io.swarmd.compose.project.Storage;
 import io.swarmd.model.container.ContainerSetting;
+import io.swarmd.model.data.ProjectVolume;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.data.VolumeWriter;
-import io.swarmd.model.digest.Sha256;
 import io.swarmd.model.files.PackedFiles;
 import io.swarmd.model.files.Upload;
 import io.swarmd.model.files.UploadedFileName;
@@ -102,11 +102,11 @@ final class ProjectBinds {
       return;
     }
     Optional<Path> onNodes = storedSource(bind.source(), storedMounts(bind.service()).filter(Mount::getReadonly));
-    if (onNodes.isPresent() && Files.notExists(bind.source())) {
-      keep(bind, onNodes.get());
+    boolean hasData = binds.stream().anyMatch(other -> !other.mount().getReadonly() && other.source().startsWith(bind.source()));
+    if (onNodes.isPresent() && (hasData || Files.notExists(bind.source()))) {
+      keepAboveData(bind, onNodes.get());
       return;
     }
-    boolean hasData = binds.stream().anyMatch(other -> !other.mount().getReadonly() && other.source().startsWith(bind.source()));
     // An upload does not turn into a bind because it has grown or vanished: edits would then be served without a deploy.
     boolean inPlace = mayUseInPlace.test(bind.source()) && (hasData || !isUploaded(bind));
     if (inPlace && (hasData || Files.notExists(bind.source()))) {
@@ -119,6 +119,18 @@ final class ProjectBinds {
       return;
     }
     send(bind, inPlace, onNodes);
+  }
+
+  /** The data within it stays where it is, so its reader stays too, unless the user has moved the whole project. */
+  private void keepAboveData(Bind bind, Path place) {
+    if (mayUseInPlace.test(bind.source()) && Files.exists(bind.source()) && binds.stream()
+        .filter(other -> !other.mount().getReadonly() && other.source().startsWith(bind.source()))
+        .allMatch(other -> placeOf(other.source()).orElse(other.source()).equals(other.source()))) {
+      return;
+    }
+    keep(bind, place);
+    warnIf(Files.exists(bind.source()), bind, "mounts " + place + " from its node, as it contains data: changes to "
+        + displayPath(bind.source()) + " are not sent");
   }
 
   /** The outermost path containing this one that a service writes. All services that mount it must see the same files. */
@@ -169,12 +181,16 @@ final class ProjectBinds {
   private void translateData(Bind bind, Path written) {
     String volume = volume(written);
     if (allStoredMounts().anyMatch(mount -> mount.getType() == Mount.Type.VOLUME && mount.getSource().equals(volume))
-        || stored.homes().stream().anyMatch(home -> home.getName().equals(volume))) {
+        || (hasHome(volume) && storedSource(written, allStoredMounts()).isEmpty())) {
       mountVolume(bind, written, true);
       return;
     }
     Optional<Path> onNode = placeOf(written);
-    if (onNode.isPresent() || mayUseInPlace.test(bind.source())) {
+    if (onNode.filter(place -> seemsMoved(written, place)).isPresent()) {
+      problems.add(problem(bind, "has its data in " + onNode.get() + ", which is missing on this node: mount its disk. If "
+          + "you have moved the files to " + displayPath(written) + ", run \"swarmctl volume home " + homeName(written)
+          + " NODE\" first"));
+    } else if (onNode.isPresent() || mayUseInPlace.test(bind.source())) {
       Path place = onNode.orElse(written);
       dataDirectories.put(withSlashes(place), displayPath(written));
       keep(bind, place.resolve(written.relativize(bind.source())));
@@ -198,7 +214,20 @@ final class ProjectBinds {
     List<LocalVolume> homes = stored.homes().stream().filter(home -> home.getName().startsWith(project.name() + ":")).toList();
     Optional<Path> found = homes.stream().filter(home -> home.getProjectPath().equals(displayPath(written))).findFirst()
         .map(ProjectBinds::path).or(() -> storedSource(written, allStoredMounts())).or(() -> leftBehind(written, homes));
-    return found.filter(place -> !(isOnThisNode(written, place) && Files.notExists(place) && Files.exists(written)));
+    return found.filter(place -> !(seemsMoved(written, place) && (hasHome(homeName(written)) || !hasHome(homeName(place)))));
+  }
+
+  /** It looks the same if the disk with the data is not mounted, so only the user can tell. */
+  private boolean seemsMoved(Path written, Path place) {
+    return isOnThisNode(written, place) && Files.notExists(place) && Files.exists(written);
+  }
+
+  private String homeName(Path directory) {
+    return project.name() + ":" + withSlashes(directory);
+  }
+
+  private boolean hasHome(String name) {
+    return stored.homes().stream().anyMatch(home -> home.getName().equals(name));
   }
 
   /** A home that another client or an earlier release has created does not know its relative path. */
@@ -217,7 +246,7 @@ final class ProjectBinds {
 
   private boolean isOnThisNode(Path written, Path place) {
     return mayUseInPlace.test(written) && stored.homes().stream()
-        .filter(home -> home.getName().equals(project.name() + ":" + withSlashes(place))).allMatch(stored::isOnCalledManager);
+        .filter(home -> home.getName().equals(homeName(place))).allMatch(stored::isOnCalledManager);
   }
 
   private boolean isThisDirectory(Path written, Path place) {
@@ -368,11 +397,7 @@ final class ProjectBinds {
   }
 
   private String volume(Path directory) {
-    String path = relative(directory);
-    String plain = path.replaceAll("[^a-zA-Z0-9_.-]", "-");
-    String name = project.name() + "_" + plain;
-    // Two directories, or a directory and a declared volume, must never share a name. The name may depend only on stable facts.
-    return name + (plain.isEmpty() ? "" : "-") + Sha256.hex(path).substring(0, 6);
+    return ProjectVolume.name(project.name(), relative(directory));
   }
 
   /** @param exists whether services have the volume already */
@@ -389,38 +414,46 @@ final class ProjectBinds {
     if (exists) {
       sendChanges(bind, directory);
     } else if (Files.exists(directory)) {
-      sendFiles(bind, directory);
+      try {
+        sendFiles(bind, directory);
+      } catch (UnsendableException unsent) {
+        reject(bind, directory, unsent);
+      }
     }
   }
 
-  private void sendFiles(Bind bind, Path directory) {
+  private void sendFiles(Bind bind, Path directory) throws UnsendableException {
     String name = UploadedFileName.of(project.name(), relative(directory), true);
-    try {
-      boolean isSecret = read(name, bind, directory, true).isPrivate();
-      change(bind, spec -> addReference(spec, name, isSecret, Optional.empty(), bind));
-    } catch (UnsendableException unsent) {
-      reject(bind, directory, unsent);
-    }
+    boolean isSecret = read(name, bind, directory, true).isPrivate();
+    change(bind, spec -> addReference(spec, name, isSecret, Optional.empty(), bind));
   }
 
   /** Where there is nothing to send, services keep what they refer to, so that they do not restart. */
   private void sendChanges(Bind bind, Path directory) {
+    String unsent = "does not receive changes to " + displayPath(directory) + ": it ";
+    warnIf(Files.isRegularFile(directory), bind, unsent + "is a writable file on its node");
+    if (hasEntries(directory) && !isOldCopy(directory)) {
+      List<Path> databases = databasesIn(directory);
+      try {
+        if (databases.isEmpty()) {
+          sendFiles(bind, directory);
+          return;
+        }
+        warnIf(!databases.contains(directory), bind, unsent + "contains the database " + displayPath(databases.getFirst()));
+      } catch (UnsendableException reason) {
+        // Such files are usually the data of a local "docker compose up".
+        warnings.add(problem(bind, unsent + reason.getMessage()));
+      }
+    }
     String name = UploadedFileName.of(project.name(), relative(directory), true);
-    if (hasEntries(directory) && !holdsDatabase(directory) && !isOldCopy(directory)) {
-      sendFiles(bind, directory);
-    } else if (isUsedSecret(name) || isUsedConfig(name)) {
+    if (isUsedSecret(name) || isUsedConfig(name)) {
       change(bind, spec -> addReference(spec, name, isUsedSecret(name), Optional.empty(), bind));
-    } else {
-      warnIf(Files.isRegularFile(directory), bind,
-          "is a writable file on its node, which does not receive changes to " + displayPath(directory));
     }
   }
 
   /** The files that a move has left in the checkout are outdated data, and no changes of the user. */
   private boolean isOldCopy(Path directory) {
-    String name = project.name() + ":" + withSlashes(directory);
-    return stored.homes().stream().anyMatch(home -> home.getName().equals(name)) && mayUseInPlace.test(directory)
-        && stored.hasOldCopy(name);
+    return hasHome(homeName(directory)) && mayUseInPlace.test(directory) && stored.hasOldCopy(homeName(directory));
   }
 
   private static boolean hasEntries(Path directory) {
@@ -428,12 +461,12 @@ final class ProjectBinds {
     return Files.isDirectory(directory) && (names == null || names.length > 0);
   }
 
-  private boolean holdsDatabase(Path directory) {
-    return binds.stream().filter(bind -> bind.source().startsWith(directory)).anyMatch(bind -> {
+  private List<Path> databasesIn(Path directory) {
+    return binds.stream().filter(bind -> bind.source().startsWith(directory)).filter(bind -> {
       ServiceSpec spec = wanted.services.get(bind.service());
       return VolumeWriter.mounts(spec).stream().filter(mount -> mount.getTarget().equals(bind.mount().getTarget()))
           .anyMatch(mount -> new VolumeWriter(spec, mount, List.of()).hasDatabaseFiles());
-    });
+    }).map(Bind::source).toList();
   }
 
   /** These labels are about binds, and would keep tasks off stock Engines, or be forbidden to a team. */

@@ -37,6 +37,7 @@ import io.swarmd.api.v1.User;
 import io.swarmd.api.v1.VolumeHomesGrpc;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.data.Home;
+import io.swarmd.model.data.ProjectVolume;
 import io.swarmd.model.data.SlotVolumes;
 import io.swarmd.model.data.Sticky;
 import io.swarmd.model.node.NetworkCarrier;
@@ -398,6 +399,17 @@ class DataRulesTest {
         .hasMessageContaining("has its data in directory /ci/1/gitea on a");
     pin("shop:/ci/2/gitea");
     assertThat(update("shop_git", fromElsewhere)).singleElement().asString().contains("no longer mounts directory /ci/1/gitea");
+  }
+
+  @Test
+  void directoryThatHasBecomeAVolumeIsNotReplacedByABind() {
+    String volume = ProjectVolume.name("shop", "state/gitea");
+    run(spec("shop_git gitea", volume, "/data"));
+    pin(volume);
+
+    assertThatThrownBy(() -> update("shop_git", spec -> spec.getTaskBuilder().getContainerBuilder().getMountsBuilder(0)
+        .setType(Mount.Type.BIND).clearVolumeOptions().setSource("/ci/2/state/gitea")))
+        .hasMessageContaining("has its data in volume " + volume + " on a");
   }
 
   @Test

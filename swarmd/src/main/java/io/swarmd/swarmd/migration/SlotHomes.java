@@ -23,50 +23,79 @@ import io.swarmd.store.Unit;
 import io.swarmd.store.data.Homes;
 import io.swarmd.store.data.MissingHome;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Turns the records of sticky slots into homes, and stops the tasks that were copying data: the leader moves it now. A manager of
- * 0.7 that leads again creates such records anew, so this also runs once none is left.
+ * Turns the records of sticky slots into homes, and stops the tasks that were copying data: the leader moves it now. The records
+ * stay as long as a manager of 0.7 may lead again, and what it changes in them counts.
  */
-record SlotHomes(String name, Release release) implements StoreMigration {
+final class SlotHomes implements StoreMigration {
 
   private static final String STATE = "data-state";
 
   @Override
+  public String name() {
+    return "slot-homes";
+  }
+
+  @Override
+  public Release release() {
+    return new Release(8);
+  }
+
+  @Override
   public List<Unit> units(StoreView view) {
+    List<Unit> conversions = interimUnits(view);
+    if (!conversions.isEmpty()) {
+      return conversions;
+    }
+    if (!slots("", view).isEmpty()) {
+      return slots("", view).stream().map(Resource::getId).map(id -> new Unit(id, Records.deleting(view, Table.RESOURCE, id)))
+          .toList();
+    }
+    return view.get(Table.EXTENSION, Home.FORMER_SLOT_KIND).stream()
+        .map(kind -> new Unit(kind.getId(), Records.deleting(view, Table.EXTENSION, kind.getId()))).toList();
+  }
+
+  private static Collection<Resource> slots(String prefix, StoreView view) {
+    return view.byIdPrefix(Table.RESOURCE, Home.FORMER_SLOT_KIND + "." + prefix);
+  }
+
+  @Override
+  public List<Unit> interimUnits(StoreView view) {
+    Collection<Resource> slots = slots("", view);
+    if (!slots.isEmpty() && view.get(Table.EXTENSION, Home.KIND).isEmpty()) {
+      return List.of(Unit.of(Home.KIND, new Unit.Create<>(Table.EXTENSION, Home.EXTENSION)));
+    }
     List<Unit> units = new ArrayList<>();
     for (Task task : view.all(Table.TASK)) {
       if (!task.getCopyFromNodeId().isEmpty() && TaskStates.wanted(task)) {
         units.add(Unit.of(task.getId(), new Unit.Update<>(Table.TASK, TaskStates.desire(task, TaskState.SHUTDOWN))));
       }
     }
+    Map<String, Home> changed = new TreeMap<>();
     for (Home home : Homes.all(view)) {
       if (!home.moveId().isEmpty() && !home.moveId().startsWith(Home.MOVE_PREFIX)) {
-        units.add(new Unit(home.id(), Homes.putting(home.movingTo(home.movesTo()), view)));
+        changed.put(home.id(), home.movingTo(home.movesTo()));
       }
     }
-    List<Resource> slots = List.copyOf(view.byIdPrefix(Table.RESOURCE, Home.FORMER_SLOT_KIND + "."));
-    if (!slots.isEmpty() && view.get(Table.EXTENSION, Home.KIND).isEmpty()) {
-      return List.of(Unit.of(Home.KIND, new Unit.Create<>(Table.EXTENSION, Home.EXTENSION)));
-    }
-    Set<String> created = new HashSet<>();
     for (Resource slot : slots) {
-      Stream<Unit.Write> homes = homesOf(slot, view).stream().filter(home -> created.add(home.name()))
-          .filter(home -> Homes.named(home.name(), view).isEmpty()).flatMap(home -> Homes.putting(home, view).stream());
-      units.add(new Unit(slot.getId(),
-          Stream.concat(homes, Records.deleting(view, Table.RESOURCE, slot.getId()).stream()).toList()));
+      homesOf(slot, view).stream().filter(home -> isNews(home, slot, view)).forEach(home -> changed.putIfAbsent(home.id(), home));
     }
-    if (slots.isEmpty() && view.get(Table.EXTENSION, Home.FORMER_SLOT_KIND).isPresent()) {
-      units.add(new Unit(Home.FORMER_SLOT_KIND, Records.deleting(view, Table.EXTENSION, Home.FORMER_SLOT_KIND)));
-    }
+    changed.forEach((id, home) -> units.add(new Unit(id, Homes.putting(home, view))));
     return units;
+  }
+
+  private static boolean isNews(Home converted, Resource slot, StoreView view) {
+    Optional<Resource> stored = view.get(Table.RESOURCE, converted.id());
+    return stored.isEmpty() || (stored.get().getMeta().getVersion().getIndex() < slot.getMeta().getVersion().getIndex()
+        && stored.flatMap(Home::of).filter(home -> !home.nodeId().equals(converted.nodeId())).isPresent());
   }
 
   private static List<Home> homesOf(Resource slot, StoreView view) {
@@ -81,14 +110,24 @@ record SlotHomes(String name, Release release) implements StoreMigration {
         .setSpec(spec.getTask()).build();
     String dataId = WireTime.instant(slot.getMeta().getCreatedAt()) + "/" + labels.getOrDefault("forgotten-at", "");
     List<Home> homes = new ArrayList<>();
+    // A service that was scaled down still has the records of its other slots.
+    boolean hasOthers = number > 1 || slots(task.getServiceId() + ".", view).size() > 1;
     for (MissingHome missing : MissingHome.of(task, view)) {
       boolean isOwn = missing.name().isEmpty() || !missing.target().isEmpty() || VolumeNames.isPerReplica(missing.mount(), spec)
+          || (hasOthers && !VolumeNames.isPerSlot(missing.mount()))
           || view.find(Index.SERVICE_BY_MOUNT, VolumeNames.source(missing.name())).size() > 1;
-      homes.add(Home.undecided(isOwn ? Replica.of(task).home(missing.name()) : missing.name()).mountedAt(missing.target())
-          .on(labels.getOrDefault("node", ""), labels.getOrDefault("node-name", "")).withDataId(dataId)
-          .with(claim(labels, missing.name())));
+      homes.add(Home.undecided(isOwn ? Replica.of(task).home(missing.name()) : missing.name())
+          .mountedAt(missing.target(), service.get()));
     }
-    return homes;
+    return Stream.concat(homes.stream(), Homes.of(task, view).stream().filter(home -> isOfSlot(home, task, view)))
+        .map(home -> home.on(labels.getOrDefault("node", ""), labels.getOrDefault("node-name", "")).withDataId(dataId)
+            .with(claim(labels, home.localName()))).toList();
+  }
+
+  /** A home that other services follow is not the slot's to change. */
+  private static boolean isOfSlot(Home home, Task task, StoreView view) {
+    return Homes.usesOf(home, view).stream()
+        .allMatch(use -> use.service().getId().equals(task.getServiceId()) && use.slot() == task.getSlot());
   }
 
   /** The labels of a volume have its name as their suffix. Those without one say whether the swarm was restored. */

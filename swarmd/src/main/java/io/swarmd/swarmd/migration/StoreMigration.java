@@ -10,7 +10,7 @@ public interface StoreMigration {
 
   /** All migrations, in the order in which they run. Their releases must not decrease. */
   List<StoreMigration> ALL = List.of(new KeysInCertificates(), new RestartCounts(), new NetworkEncryption(),
-      new LastGoodVersions(), new SlotHomes("slot-homes", new Release(7)), new SlotHomes("last-slot-homes", new Release(8)));
+      new LastGoodVersions(), new SlotHomes());
 
   /** It is stored, so it must never change. */
   String name();
@@ -20,4 +20,9 @@ public interface StoreMigration {
 
   /** One unit for each object that still has the old shape. Any part of them may be committed. */
   List<Unit> units(StoreView view);
+
+  /** What each leader changes as long as the swarm lacks the release. The previous release must be able to apply it. */
+  default List<Unit> interimUnits(StoreView view) {
+    return List.of();
+  }
 }

@@ -1,7 +1,6 @@
 package io.swarmd.swarmd.migration;
 
 import io.swarmd.loop.EventLoop;
-import io.swarmd.model.release.Release;
 import io.swarmd.store.Change;
 import io.swarmd.store.ChangeSet;
 import io.swarmd.store.Outcome;
@@ -54,10 +53,8 @@ public final class StoreMigrator {
     return watch;
   }
 
-  private Optional<StoreMigration> due(StoreView view) {
-    Release reached = SwarmRelease.of(view);
-    return migrations.stream().filter(migration -> !MigrationRecord.isFinished(view, migration)).findFirst()
-        .filter(next -> !reached.isBefore(next.release()));
+  private Optional<StoreMigration> next(StoreView view) {
+    return migrations.stream().filter(migration -> !MigrationRecord.isFinished(view, migration)).findFirst();
   }
 
   /** The migrations of one term. Runs may overlap, as each unit names the version that it replaces. */
@@ -76,19 +73,22 @@ public final class StoreMigrator {
         return;
       }
       StoreView view = store.view();
-      due(view).ifPresentOrElse(migration -> advance(migration, view), () -> end.complete(null));
+      next(view).ifPresentOrElse(migration -> advance(migration, view), () -> end.complete(null));
     }
 
     /** A migration is finished only when a new scan finds nothing. */
     private void advance(StoreMigration migration, StoreView view) {
+      boolean isDue = !SwarmRelease.of(view).isBefore(migration.release());
       List<Unit> units;
       try {
-        units = migration.units(view);
+        units = isDue ? migration.units(view) : migration.interimUnits(view);
       } catch (RuntimeException failure) {
         giveUp(migration, failure.toString());
         return;
       }
-      if (units.isEmpty()) {
+      if (units.isEmpty() && !isDue) {
+        end.complete(null);
+      } else if (units.isEmpty()) {
         propose(migration, List.of(MigrationRecord.finishing(view, migration)));
       } else {
         log.info("migration {} changes {} objects", migration.name(), units.size());

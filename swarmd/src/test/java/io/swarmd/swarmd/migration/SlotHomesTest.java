@@ -12,15 +12,17 @@ import io.swarmd.model.data.Home;
 import io.swarmd.model.data.HomeData;
 import io.swarmd.model.data.Sticky;
 import io.swarmd.model.record.InternalResources;
-import io.swarmd.model.release.Release;
 import io.swarmd.store.Table;
 import io.swarmd.store.data.Homes;
+import io.swarmd.store.release.SwarmRelease;
 import io.swarmd.store.simulated.StoreFixture;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SlotHomesTest {
 
@@ -29,9 +31,9 @@ class SlotHomesTest {
   private final SimulatedEnvironment environment = new SimulatedEnvironment(1);
   private final StoreFixture store = StoreFixture.leading(environment);
 
-  private void storeService(boolean isSticky) {
+  private void storeService(boolean isSticky, int replicas) {
     Service.Builder service = Service.newBuilder().setId("db-id");
-    service.getSpecBuilder().getReplicatedBuilder().setReplicas(2);
+    service.getSpecBuilder().getReplicatedBuilder().setReplicas(replicas);
     service.getSpecBuilder().getAnnotationsBuilder().setName("db").putLabels(Sticky.LABEL, Boolean.toString(isSticky));
     service.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage("db")
         .addMounts(Mount.newBuilder().setType(Mount.Type.VOLUME).setSource("data").setTarget("/data"));
@@ -47,18 +49,25 @@ class SlotHomesTest {
   }
 
   private List<Home> migrate() {
-    CompletableFuture<Void> end = new StoreMigrator(store.store(), environment.newLoop("migrations"),
-        List.of(new SlotHomes("slot-homes", new Release(7)))).migrate();
-    environment.runFor(Duration.ofSeconds(1));
-    assertThat(end).isCompleted();
+    store.commit(SwarmRelease.current());
+    List<Home> homes = lead();
     assertThat(store.view().all(Table.RESOURCE)).map(Resource::getKind).doesNotContain(KIND);
     assertThat(store.view().get(Table.EXTENSION, KIND)).isEmpty();
+    return homes;
+  }
+
+  private List<Home> lead() {
+    CompletableFuture<Void> end = new StoreMigrator(store.store(), environment.newLoop("migrations"),
+        List.of(new SlotHomes())).migrate();
+    environment.runFor(Duration.ofSeconds(1));
+    assertThat(end).isCompleted();
     return List.copyOf(Homes.all(store.view()));
   }
 
-  @Test
-  void eachSlotKeepsItsNodeAndTheIdentityOfItsData() {
-    storeService(true);
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void eachSlotKeepsItsNodeAndTheIdentityOfItsData(int replicas) {
+    storeService(true, replicas);
     storeSlot(1, "a", Map.of("data-state.data", "CONFIRMED", "data-identity.data", "first", "data-generation.data", "3"));
     storeSlot(2, "b", Map.of());
 
@@ -70,7 +79,7 @@ class SlotHomesTest {
 
   @Test
   void slotOfARestoredSwarmIsStillToBeVerified() {
-    storeService(true);
+    storeService(true, 2);
     storeSlot(1, "a", Map.of("data-state", "UNVERIFIED"));
 
     assertThat(migrate()).singleElement().extracting(home -> home.data().state()).isEqualTo(VolumeClaim.State.UNVERIFIED);
@@ -78,9 +87,23 @@ class SlotHomesTest {
 
   @Test
   void slotOfAServiceThatIsNoLongerStickyGetsNoHome() {
-    storeService(false);
+    storeService(false, 2);
     storeSlot(1, "a", Map.of());
 
     assertThat(migrate()).isEmpty();
+  }
+
+  @Test
+  void leaderOfThePreviousReleaseStillFindsItsRecordsAndItsChangesCount() {
+    storeService(true, 2);
+    storeSlot(1, "a", Map.of());
+    assertThat(lead()).extracting(Home::nodeName).containsExactly("a");
+
+    Resource.Builder moved = store.get(Table.RESOURCE, KIND + ".db-id.1").toBuilder();
+    moved.getAnnotationsBuilder().putAllLabels(Map.of("node", "b-id", "node-name", "b"));
+    store.commit(moved.build());
+
+    assertThat(lead()).extracting(Home::nodeName).containsExactly("b");
+    assertThat(migrate()).extracting(Home::nodeName).containsExactly("b");
   }
 }

@@ -235,6 +235,7 @@ final class DockerController implements TaskController {
     if (container.isNew() || again) {
       engineLosses = context.events().losses();
       new PostgresServers(context.engine()).requireNoTwin(wanted.task(), container.id());
+      localVolumes.requireOnlyServer(container);
       context.disks().ifPresent(disks -> disks.beforeStart(wanted.task()));
       data.beforeStart(!again, context.known());
       startedHere = true;

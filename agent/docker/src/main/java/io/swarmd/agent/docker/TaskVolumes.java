@@ -6,8 +6,10 @@ import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.docker.request.TaskContainer;
 import io.swarmd.agent.docker.request.TaskFile;
 import io.swarmd.api.Mount;
+import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.PackedFile;
 import io.swarmd.model.data.AnonymousVolume;
+import io.swarmd.model.data.Database;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.expansion.PayloadTemplates;
 import io.swarmd.model.files.PackedFiles;
@@ -54,7 +56,7 @@ record TaskVolumes(TaskContainer wanted, PayloadTemplates payloads, DockerExecut
         Unpacking.populateVolume(packed, Path.of(volume.path("Mountpoint").asText()));
       }
       if (context.moves().isOpen()) {
-        context.moves().sentFiles(name).update(packed, Unpacking::write);
+        context.moves().sentFiles(name).update(packed);
       }
     }
   }
@@ -66,6 +68,17 @@ record TaskVolumes(TaskContainer wanted, PayloadTemplates payloads, DockerExecut
     }
     return context.moves().anonymous().stream()
         .flatMap(kept -> kept.keep(wanted.task(), container.anonymousVolumes()).stream()).map(AnonymousVolume::toString).toList();
+  }
+
+  /** Managers see no mount to refuse when an update starts a second server on the anonymous volume of the first. */
+  void requireOnlyServer(Container container) {
+    if (container.anonymousVolumes().isEmpty()) {
+      return;
+    }
+    Database server = new Database(
+        ServiceSpec.newBuilder().setAnnotations(wanted.task().getServiceAnnotations()).setTask(wanted.task().getSpec()).build());
+    container.anonymousVolumes().stream().filter(volume -> server.keepsDataAt(volume.target()))
+        .forEach(volume -> context.moves().anonymous().ifPresent(kept -> kept.requireUnused(volume)));
   }
 
   /** The Engine would create a missing volume, and the task would start without its data. */

@@ -36,6 +36,7 @@ import java.io.InterruptedIOException;
 import java.io.SequenceInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -451,6 +452,23 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
       nodes.get("a").controller(task).remove().join();
       restart("a");
     }
+  }
+
+  @Test
+  void secondDatabaseServerDoesNotStartOnTheAnonymousVolumeOfTheFirst() {
+    List<Task.Builder> tasks = new ArrayList<>();
+    for (TaskState expected : List.of(TaskState.RUNNING, TaskState.FAILED)) {
+      Task.Builder task = TestTasks.task("server" + ++made, container -> container.setImage(EngineImage.NAME)
+          .addCommand("sleep").addArgs("1000").addMounts(Mount.newBuilder().setType(Mount.Type.VOLUME).setTarget("/data")))
+          .setServiceId(volume).setSlot(1).setNodeId("a" + volume);
+      task.getServiceAnnotationsBuilder().setName("db");
+      tasks.add(task);
+      nodes.get("a").assign(task);
+      nodes.get("a").await(task, expected);
+    }
+
+    assertThat(nodes.get("a").status(tasks.getLast()).getErr()).contains("still runs with the database at /data");
+    tasks.forEach(task -> nodes.get("a").controller(task).remove().join());
   }
 
   @Test

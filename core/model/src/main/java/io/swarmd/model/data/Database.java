@@ -104,8 +104,11 @@ public final class Database {
 
   /** Whether the spec alone shows a server whose files are in no named mount. */
   public boolean hasAnonymousData() {
-    return runsServer && !isCache()
-        && container.getMountsList().stream().noneMatch(mount -> hasFilesIn(mount) && !SlotVolumes.isAnonymous(mount));
+    List<Mount> named = container.getMountsList().stream().filter(mount -> !SlotVolumes.isAnonymous(mount)).toList();
+    if (hasOtherImage()) {
+      return container.getCommandCount() == 0 && named.stream().allMatch(Mount::getReadonly);
+    }
+    return runsServer && !isCache() && named.stream().noneMatch(this::hasFilesIn);
   }
 
   private boolean isCache() {
@@ -124,7 +127,11 @@ public final class Database {
   }
 
   boolean isAnyServer() {
-    return isServer() || OTHER_IMAGES.contains(baseName(ImageName.of(container.getImage()).path()));
+    return isServer() || hasOtherImage();
+  }
+
+  private boolean hasOtherImage() {
+    return OTHER_IMAGES.contains(baseName(ImageName.of(container.getImage()).path()));
   }
 
   /** Whether the mount holds a database's files, rather than its socket, dumps or scripts. */

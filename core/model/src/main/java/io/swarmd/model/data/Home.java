@@ -6,10 +6,12 @@ import io.swarmd.api.Annotations;
 import io.swarmd.api.Extension;
 import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
+import io.swarmd.api.Service;
 import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.record.InternalResources;
+import io.swarmd.model.service.Stack;
 import io.swarmd.model.time.WireTime;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +46,8 @@ public record Home(SortedMap<String, String> labels) {
   private static final String UNUSED = "unused";
   private static final String CONTESTED = "contested";
   private static final String TARGET = "target";
+  private static final String SERVICE = "service";
+  private static final String STACK = "stack";
   private static final String PROJECT_PATH = "project-path";
 
   public Home {
@@ -229,8 +233,19 @@ public record Home(SortedMap<String, String> labels) {
     return get(TARGET);
   }
 
-  public Home mountedAt(String target) {
-    return with(Map.of(TARGET, target));
+  /** Of a volume that no spec names: the stack of its replica, which may have been removed. */
+  public String stack() {
+    return get(STACK);
+  }
+
+  /** Whether a volume that no spec names was created for this service, and not for an earlier one of its name. */
+  public boolean wasCreatedFor(Service service) {
+    return get(SERVICE).equals(service.getId());
+  }
+
+  public Home mountedAt(String target, Service service) {
+    return target.isEmpty() ? this
+        : with(Map.of(TARGET, target, STACK, Stack.of(service.getSpec().getAnnotations()), SERVICE, service.getId()));
   }
 
   /** Of a directory next to a Compose file: its path relative to that file, such as {@code ./data}; else empty. */

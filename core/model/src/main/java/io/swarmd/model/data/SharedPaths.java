@@ -33,19 +33,6 @@ public final class SharedPaths {
     return haveSameSource(one, other) && haveCommonSample(one, other);
   }
 
-  /** Whether a task would provably not find the files of the first on the node of the second. */
-  public static boolean lacksContentOf(HostPath data, HostPath other) {
-    return switch (other.getState()) {
-      case MISSING, EMPTY -> true;
-      case CONTENT -> isIdentified(data) && isIdentified(other) && !haveSameSource(data, other) && !haveCommonSample(data, other);
-      case SPECIAL, UNKNOWN, UNRECOGNIZED -> false;
-    };
-  }
-
-  private static boolean isIdentified(HostPath path) {
-    return !path.getSource().isEmpty() || path.getServedAsCount() > 0;
-  }
-
   private static boolean haveSameSource(HostPath one, HostPath other) {
     return isMountedFrom(one, other) || isMountedFrom(other, one);
   }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -54,6 +55,15 @@ public final class HostAddresses {
       int offset = port.getTargetPort() - target;
       return protocol == port.getProtocol() && offset >= 0 && offset < size
           && (published == 0 || published + offset == port.getPublishedPort());
+    }
+
+    boolean sharesANumberWith(PortConfig port) {
+      return protocol == port.getProtocol()
+          && (covers(target, port.getTargetPort()) || (published != 0 && covers(published, port.getPublishedPort())));
+    }
+
+    private boolean covers(int first, int number) {
+      return number >= first && number < first + size;
     }
   }
 
@@ -127,6 +137,24 @@ public final class HostAddresses {
   public static String part(String address, PublishedRange range) {
     return (address.contains(":") ? "[" + address + "]" : address) + ":" + numbers(range)
         + (range.ports().protocol() == Protocol.TCP ? "" : "/" + range.ports().protocolName());
+  }
+
+  /**
+   * Returns the label for a service whose ports change, or empty if no part is left. A port that keeps its published or its
+   * target number keeps its address.
+   */
+  public static Optional<String> following(ServiceSpec before, List<PortConfig> ports) {
+    Set<PortConfig> old = Set.copyOf(before.getEndpoint().getPortsList());
+    List<String> parts = texts(before.getAnnotations()).flatMap(text -> validate(text, ports).isEmpty() ? Stream.of(text)
+        : part(text).stream().flatMap(part -> successors(part, old, ports))).distinct().toList();
+    return parts.isEmpty() || ports.isEmpty() ? Optional.empty() : Optional.of(String.join(",", parts));
+  }
+
+  private static Stream<String> successors(Part part, Set<PortConfig> old, List<PortConfig> ports) {
+    List<PortConfig> next = ports.stream().filter(port -> part.names(port)
+        || (!old.contains(port) && part.port().filter(selector -> selector.sharesANumberWith(port)).isPresent())).toList();
+    return PublishedRange.of(next, Annotations.getDefaultInstance()).stream()
+        .map(range -> part(part.address().toString(), range));
   }
 
   /** Returns why the label of a service is invalid, as a message for users. */

@@ -7,6 +7,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.model.data.AnonymousVolume;
+import io.swarmd.model.data.Database;
 import io.swarmd.model.data.Home;
 import io.swarmd.model.data.Replica;
 import io.swarmd.model.data.Sticky;
@@ -139,7 +140,7 @@ public final class Homes {
       return uses;
     }
     for (Home home : own) {
-      if (!home.target().isEmpty()) {
+      if (!home.target().isEmpty() && isInherited(home, service)) {
         new AnonymousVolume(home.localName(), home.target()).mountIn(task.getSpec(), service.getSpec())
             .ifPresent(mount -> uses.add(new Use(service, replica.slot(), mount, home)));
       }
@@ -149,6 +150,12 @@ public final class Homes {
           .forEach(home -> uses.add(new Use(service, replica.slot(), Mount.getDefaultInstance(), home)));
     }
     return uses;
+  }
+
+  /** A later service of the same name gets an anonymous volume only if it would pin one there itself. */
+  private static boolean isInherited(Home home, Service service) {
+    return home.wasCreatedFor(service) || Sticky.isOn(service.getSpec())
+        || new Database(service.getSpec()).keepsDataAt(home.target());
   }
 
   /** The homes that the service's replicas have, or would have if they ran. */

@@ -1,5 +1,6 @@
 package io.swarmd.store.data;
 
+import com.google.common.collect.Maps;
 import com.google.common.graph.GraphBuilder;
 import com.google.common.graph.Graphs;
 import com.google.common.graph.MutableGraph;
@@ -38,18 +39,21 @@ public record LinkedHomes(List<Home> homes, List<Homes.Use> uses, StoreView view
     List<Home> homes = Homes.on(nodeId, view);
     Map<String, List<Homes.Use>> uses = homes.stream().collect(Collectors.toMap(Home::name, home -> Homes.usesOf(home, view)));
     MutableGraph<String> links = GraphBuilder.undirected().build();
+    List<Home> directories = homes.stream().filter(home -> VolumeNames.isDirectory(home.name())).toList();
     for (Home home : homes) {
       links.addNode(home.id());
-      Stream.concat(uses.get(home.name()).stream().flatMap(LinkedHomes::links), sharedFiles(home, homes))
+      Stream.concat(uses.get(home.name()).stream().flatMap(LinkedHomes::links), sharedFiles(home, directories))
           .forEach(link -> links.putEdge(home.id(), link));
     }
     List<LinkedHomes> groups = new ArrayList<>();
+    Map<String, Home> byId = Maps.uniqueIndex(homes, Home::id);
     Set<String> seen = new HashSet<>();
     for (Home first : homes) {
       if (!seen.contains(first.id())) {
         Set<String> linked = Graphs.reachableNodes(links, first.id());
         seen.addAll(linked);
-        List<Home> members = homes.stream().filter(home -> linked.contains(home.id())).toList();
+        List<Home> members = linked.stream().filter(byId::containsKey).map(byId::get).sorted(Comparator.comparing(Home::name))
+            .toList();
         groups.add(new LinkedHomes(members, members.stream().flatMap(home -> uses.get(home.name()).stream()).toList(), view));
       }
     }
@@ -61,9 +65,9 @@ public record LinkedHomes(List<Home> homes, List<Homes.Use> uses, StoreView view
         PlacementGroup.key(use.service().getSpec().getAnnotations()).map(key -> "group " + key).stream());
   }
 
-  private static Stream<String> sharedFiles(Home home, List<Home> all) {
+  private static Stream<String> sharedFiles(Home home, List<Home> directories) {
     Stream<Home> sharing = VolumeNames.isDirectory(home.name())
-        ? all.stream().filter(other -> contains(other, home)) : Stream.of(home).filter(Home::hasFiles);
+        ? directories.stream().filter(other -> contains(other, home)) : Stream.of(home).filter(Home::hasFiles);
     return sharing.map(other -> "files " + other.localName());
   }
 

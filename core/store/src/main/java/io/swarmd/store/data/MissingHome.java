@@ -13,6 +13,8 @@ import io.swarmd.model.data.Sticky;
 import io.swarmd.model.data.VolumeChecks;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.oneoff.OneOff;
+import io.swarmd.model.reason.ReasonCode;
+import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
@@ -148,6 +150,7 @@ public record MissingHome(Task task, String name, String target, Mount mount) {
     return switch (task.getStatus().getState()) {
       case REJECTED -> TaskStates.unconfirmed(task);
       case FAILED -> !task.getStatus().hasContainer() || task.getStatus().getNodeWasAway()
+          || TaskReason.of(task).is(ReasonCode.UNHEALTHY)
           || !NOT_STARTED.contains(task.getStatus().getContainer().getExitCode());
       default -> TaskStates.observed(task) >= TaskState.ASSIGNED_VALUE && !VolumeChecks.blocks(task);
     };

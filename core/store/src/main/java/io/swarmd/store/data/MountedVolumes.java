@@ -93,7 +93,7 @@ public final class MountedVolumes {
   public static LocalVolume describe(Home home, StoreView view) {
     LocalVolume.Builder volume = LocalVolume.newBuilder().setName(home.name()).setHasHome(true).setNodeId(home.nodeId())
         .setNodeName(NodeName.of(view.get(Table.NODE, home.nodeId()), home.nodeName())).setProjectPath(home.projectPath())
-        .setTarget(home.target());
+        .setTarget(home.target()).setStack(home.stack());
     Map<Service, List<Homes.Use>> users = Homes.usesOf(home, view).stream()
         .collect(Collectors.groupingBy(Homes.Use::service, LinkedHashMap::new, Collectors.toList()));
     users.forEach((service, uses) -> volume.addUsersBuilder().setServiceId(service.getId())

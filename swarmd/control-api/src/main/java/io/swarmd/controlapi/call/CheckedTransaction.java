@@ -249,7 +249,8 @@ final class CheckedTransaction implements Transaction {
   private void checkNewHome(Resource home) {
     Optional<Team> team = visible.teamOf(home);
     if (head.find(Index.RESOURCE_BY_KIND, Index.kindKey(Home.KIND)).stream()
-        .filter(other -> visible.teamOf(other).equals(team)).count() >= MAX_HOMES) {
+        .filter(other -> visible.teamOf(other).equals(team) && Home.of(other).filter(Home::isExemption).isEmpty())
+        .count() >= MAX_HOMES) {
       throw Refusal.of(Status.PERMISSION_DENIED, "team " + team.orElseThrow().getName() + " may not have more than " + MAX_HOMES
           + " volumes with a home: remove some");
     }

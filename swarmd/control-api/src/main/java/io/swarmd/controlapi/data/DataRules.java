@@ -45,8 +45,7 @@ public final class DataRules {
 
   /** Call this after the removal. */
   public static AdviseOnServiceResponse ofRemoval(Transaction tx, Service removed) {
-    return hasMounts(removed.getSpec()) ? advice(new AbandonedData(tx, removed).afterRemoval())
-        : AdviseOnServiceResponse.getDefaultInstance();
+    return advice(new AbandonedData(tx, removed).afterRemoval());
   }
 
   private static boolean hasMounts(ServiceSpec spec) {

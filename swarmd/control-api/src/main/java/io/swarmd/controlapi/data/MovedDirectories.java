@@ -5,6 +5,7 @@ import io.swarmd.api.Mount;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.model.data.Home;
+import io.swarmd.model.data.ProjectVolume;
 import io.swarmd.model.data.SlotVolumes;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.data.VolumeWriter;
@@ -15,6 +16,7 @@ import io.swarmd.store.Table;
 import io.swarmd.store.data.Homes;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Refuses a write that would give a stack's service a new directory in place of its data. Docker's clients send {@code ./data}
@@ -43,10 +45,14 @@ record MovedDirectories(StoreView view, ServiceSpec before, ServiceSpec after) {
   private Optional<Home> formerHome(Mount mount) {
     List<String> replaced = VolumeWriter.mounts(before).stream().filter(old -> old.getTarget().equals(mount.getTarget()))
         .flatMap(old -> VolumeNames.mounted(old, before.getAnnotations(), 1).stream()).toList();
-    return view.byIdPrefix(Table.RESOURCE, Home.KIND + "." + Stack.of(after.getAnnotations()) + ":").stream()
+    String stack = Stack.of(after.getAnnotations());
+    Stream<Home> directories = view.byIdPrefix(Table.RESOURCE, Home.KIND + "." + stack + ":").stream()
         .flatMap(resource -> Home.of(resource).stream())
-        .filter(home -> !home.isForgotten() && !home.isUnused() && !home.toCreate())
-        .filter(home -> lastName(home.name()).equals(lastName(mount.getSource())) && !VolumeNames.of(after).contains(home.name()))
+        .filter(home -> lastName(home.name()).equals(lastName(mount.getSource())));
+    Stream<Home> volumes = ProjectVolume.candidates(stack, SlotVolumes.plainPath(mount.getSource())).stream()
+        .flatMap(name -> Homes.named(name, view).stream());
+    return Stream.concat(directories, volumes).filter(home -> !home.isForgotten() && !home.isUnused() && !home.toCreate())
+        .filter(home -> !VolumeNames.of(after).contains(home.name()))
         .filter(home -> before.hasAnnotations() ? replaced.contains(home.name()) : Homes.usesOf(home, view).isEmpty())
         .findFirst();
   }

@@ -24,8 +24,9 @@ final class KeptRestrictions {
     Map<String, String> dropped = new TreeMap<>(stored.getAnnotations().getLabelsMap());
     dropped.keySet().retainAll(LABELS);
     dropped.keySet().removeAll(requested.getAnnotations().getLabelsMap().keySet());
-    if (requested.getEndpoint().getPortsCount() == 0) {
-      dropped.remove(HostAddresses.LABEL);
+    if (dropped.remove(HostAddresses.LABEL) != null) {
+      HostAddresses.following(stored, requested.getEndpoint().getPortsList())
+          .ifPresent(label -> dropped.put(HostAddresses.LABEL, label));
     }
     if (dropped.isEmpty()) {
       return requested;

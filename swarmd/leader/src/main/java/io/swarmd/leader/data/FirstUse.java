@@ -1,13 +1,16 @@
 package io.swarmd.leader.data;
 
 import io.swarmd.api.Resource;
+import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.model.data.Home;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
 import io.swarmd.store.Interest;
+import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
@@ -16,8 +19,12 @@ import io.swarmd.store.data.Homes;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Records that a task has run with a new home. Later tasks then neither choose another node, nor create a lost directory. */
+/**
+ * Records that a task has run with a new home. Later tasks then neither choose another node, nor create a lost directory. Deletes
+ * a home that has lost its services before that.
+ */
 final class FirstUse extends Reconciler<String> {
 
   static final String NAME = "first-use";
@@ -29,7 +36,7 @@ final class FirstUse extends Reconciler<String> {
 
   @Override
   public Interest interest() {
-    return Interest.in(Table.TASK, Table.RESOURCE).lookingUp(Table.SERVICE, Table.EXTENSION);
+    return Interest.in(Table.TASK, Table.RESOURCE, Table.SERVICE).lookingUp(Table.EXTENSION);
   }
 
   @Override
@@ -41,8 +48,15 @@ final class FirstUse extends Reconciler<String> {
     return switch (change.object()) {
       case Task task when hasRun(task) -> Homes.of(task, after).stream().filter(FirstUse::isNew).toList();
       case Resource resource -> Home.of(resource).filter(FirstUse::isNew).stream().toList();
+      case Service service when change instanceof Change.Deleted<?> -> unusedHomes(service, after);
+      case Service _ when change instanceof Change.Updated<?> updated -> unusedHomes((Service) updated.old(), after);
       default -> List.of();
     };
+  }
+
+  private static List<Home> unusedHomes(Service old, StoreView view) {
+    return Stream.concat(VolumeNames.of(old.getSpec()).stream().flatMap(name -> Homes.named(name, view).stream()),
+        Homes.ownedBy(Table.SERVICE.objectName(old), view).stream()).filter(Home::isUnused).toList();
   }
 
   private static boolean isNew(Home home) {
@@ -66,9 +80,19 @@ final class FirstUse extends Reconciler<String> {
   @Override
   protected void reconcile(String id, StoreView view, Instant now) {
     Optional<Resource> stored = view.get(Table.RESOURCE, id);
+    if (stored.flatMap(Home::of).filter(home -> isAbandoned(home, view)).isPresent()) {
+      Unit.Write unchanged = new Unit.Require("the home is still abandoned",
+          head -> head.get(Table.RESOURCE, id).flatMap(Home::of).filter(home -> isAbandoned(home, head)).isPresent());
+      write(id, new Unit(id, Stream.concat(Stream.of(unchanged), Records.deleting(view, Table.RESOURCE, id).stream()).toList()));
+      return;
+    }
     stored.flatMap(Home::of).filter(home -> isNew(home) && !home.isForgotten() && isUsed(home, stored.get(), view))
         .map(home -> home.withToCreate(false).withUnused(false).resource(stored))
         .ifPresent(used -> write(id, new Unit(id, List.of(new Unit.Update<>(Table.RESOURCE, used)))));
+  }
+
+  private static boolean isAbandoned(Home home, StoreView view) {
+    return home.isUnused() && !home.isConfirmed() && Homes.usesOf(home, view).isEmpty() && Homes.tasksOn(home, view).isEmpty();
   }
 
   /** A job that completed before a user reset the home does not count. */

@@ -36,6 +36,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -56,8 +57,9 @@ final class HomeCreation extends Reconciler<String> {
 
   private final VolumeNodes nodes;
   private final Map<String, Query> queries = new HashMap<>();
-  /** The services that wait for a node to connect, or for another query to end. */
-  private final Set<String> waiting = new LinkedHashSet<>();
+  private final Set<String> awaitingNodes = new LinkedHashSet<>();
+  /** The services that wait for another query to end. */
+  private final SequencedSet<String> awaitingTurn = new LinkedHashSet<>();
 
   HomeCreation(VolumeNodes nodes) {
     this.nodes = nodes;
@@ -110,7 +112,8 @@ final class HomeCreation extends Reconciler<String> {
   protected void restart(StoreView view, Instant now) {
     queries.values().forEach(query -> query.call().cancel());
     queries.clear();
-    waiting.clear();
+    awaitingNodes.clear();
+    awaitingTurn.clear();
     view.all(Table.TASK).stream().filter(task -> mayLackHome(task, new Change.Created<>(Table.TASK, task), view))
         .forEach(task -> enqueue(task.getServiceAnnotations().getName()));
     Homes.records(view).forEach(home -> Replica.in(home.name()).ifPresent(replica -> enqueue(replica.service())));
@@ -136,12 +139,19 @@ final class HomeCreation extends Reconciler<String> {
   }
 
   private void enqueueWaiting() {
-    waiting.forEach(this::enqueue);
-    waiting.clear();
+    awaitingNodes.forEach(this::enqueue);
+    awaitingNodes.clear();
   }
 
   @Override
   protected void reconcile(String name, StoreView view, Instant now) {
+    search(name, view, now);
+    if (queries.size() < MAX_QUERIES && !awaitingTurn.isEmpty()) {
+      enqueue(awaitingTurn.removeFirst());
+    }
+  }
+
+  private void search(String name, StoreView view, Instant now) {
     Optional<Service> service = view.byName(Table.SERVICE, name).stream().findFirst();
     if (service.isEmpty()) {
       end(name);
@@ -170,8 +180,12 @@ final class HomeCreation extends Reconciler<String> {
       return Optional.of(Map.of());
     }
     Query last = queries.get(name);
-    if (stamping.stream().anyMatch(HomeCreation::isConnecting) || (last == null && queries.size() >= MAX_QUERIES)) {
-      waiting.add(name);
+    if (stamping.stream().anyMatch(HomeCreation::isConnecting)) {
+      awaitingNodes.add(name);
+      return Optional.empty();
+    }
+    if (last == null && queries.size() >= MAX_QUERIES) {
+      awaitingTurn.add(name);
       return Optional.empty();
     }
     boolean isSame = last != null && last.question().equals(question);
@@ -195,7 +209,6 @@ final class HomeCreation extends Reconciler<String> {
     Query ended = queries.remove(name);
     if (ended != null) {
       ended.call().cancel();
-      enqueueWaiting();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.swarmd.leader.data;
 
+import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
@@ -88,7 +89,12 @@ final class HomeSearch {
       return false;
     }
     return view.find(Index.TASK_BY_SERVICE, service.getId()).stream().noneMatch(task -> task.getNodeId().equals(home.nodeId()))
-        && Homes.usesOf(home, view).stream().anyMatch(use -> allows(use.service().getSpec(), node.get()));
+        && Homes.usesOf(home, view).stream().anyMatch(use -> !use.mount().getReadonly()
+            && allows(use.service().getSpec(), node.get()) && isKeptApart(use.service().getSpec()));
+  }
+
+  private boolean isKeptApart(ServiceSpec other) {
+    return view.all(Table.NODE).stream().noneMatch(node -> allows(spec, node) && allows(other, node));
   }
 
   private static boolean allows(ServiceSpec spec, Node node) {
@@ -153,12 +159,12 @@ final class HomeSearch {
     if (needsNoHome(data) || (!Sticky.isOn(spec) && data.target().isEmpty() && found.isShared(this::allows))) {
       return Home.undecided(replica.wholeService().home(data.name()));
     }
-    Home own = Home.undecided(replica.home(data.name())).mountedAt(data.target());
+    Home own = Home.undecided(replica.home(data.name())).mountedAt(data.target(), service);
     Optional<String> before = data.predecessor(view).map(Task::getNodeId);
     if (isApart(data)) {
       return place(own, before.or(() -> placeOfSlot(data)), data);
     }
-    Set<String> usedByOthers = nodesOfOthers(data.name());
+    Set<String> usedByOthers = nodesOfOthers(data.name(), found);
     Set<String> copies = new TreeSet<>(found.nodesWithFiles());
     copies.addAll(usedByOthers);
     formerNodes(data.name()).filter(found::isUnknownOn).forEach(copies::add);
@@ -182,11 +188,17 @@ final class HomeSearch {
     if (node.isPresent()) {
       return home.on(node.get());
     }
-    List<ServiceSpec> others =
-        home.name().equals(data.name()) ? otherUsers(data.name()).map(Service::getSpec).toList() : List.of();
+    List<Service> others = home.name().equals(data.name()) ? otherUsers(data.name()).toList() : List.of();
     Optional<Node> common = others.isEmpty() ? Optional.empty()
-        : new HomeChoice(view).of(Stream.concat(Stream.of(spec), others.stream()).toList(), _ -> true);
+        : commonNode(Stream.concat(Stream.of(service), others.stream()).toList());
     return common.map(home::on).orElse(home).withUnused(true).withToCreate(isCreatedLikeFirst(data));
+  }
+
+  /** New data that services share has to be where their other data is. */
+  private Optional<Node> commonNode(List<Service> users) {
+    return users.stream().flatMap(user -> Homes.usesOf(user, view).stream())
+        .flatMap(use -> view.get(Table.NODE, use.home().nodeId()).stream()).findFirst()
+        .or(() -> new HomeChoice(view).of(users.stream().map(Service::getSpec).toList(), _ -> true));
   }
 
   /** A replica that is added after a deploy gets its directory as the first one did. */
@@ -208,10 +220,20 @@ final class HomeSearch {
         : new MissingHome(data.task(), "", "", data.mount()).predecessor(view).map(Task::getNodeId);
   }
 
-  private Set<String> nodesOfOthers(String name) {
+  private Set<String> nodesOfOthers(String name, FoundCopies found) {
     return otherUsers(name).flatMap(other -> currentTasks(other, view).stream())
-        .filter(task -> MissingHome.mayHaveRun(task) && Homes.mountedBy(task).contains(name)).map(Task::getNodeId)
+        .filter(task -> MissingHome.mayHaveRun(task) && Homes.mountedBy(task).contains(name))
+        .filter(task -> !readsEmptyCopy(task, name, found)).map(Task::getNodeId)
         .filter(id -> view.get(Table.NODE, id).isPresent()).collect(Collectors.toSet());
+  }
+
+  /** A reader does not wait for the search, so it may have started away from the files. */
+  private static boolean readsEmptyCopy(Task task, String name, FoundCopies found) {
+    List<String> withFiles = found.nodesWithFiles();
+    return !withFiles.isEmpty() && !withFiles.contains(task.getNodeId()) && !found.isUnknownOn(task.getNodeId())
+        && task.getSpec().getContainer().getMountsList().stream()
+            .filter(mount -> VolumeNames.mounted(mount, task.getServiceAnnotations(), task.getSlot()).equals(Optional.of(name)))
+            .allMatch(Mount::getReadonly);
   }
 
   private Stream<String> formerNodes(String name) {

@@ -117,11 +117,20 @@ public final class SlotData implements VolumeStamps {
 
   void write(Task task, boolean starts) {
     for (String volume : volumesOf(task)) {
-      observer.volumeWritten(task, volume, nodeId, writes.merge(volume, 1L, Long::sum) - 1, starts);
+      if (onlyReads(task, volume)) {
+        writes.putIfAbsent(volume, 0L);
+      } else {
+        observer.volumeWritten(task, volume, nodeId, writes.merge(volume, 1L, Long::sum) - 1, starts);
+      }
     }
     if (Sticky.of(task.getServiceAnnotations()) != Sticky.OFF) {
       observer.stickyTaskRuns(task, nodeId, starts);
     }
+  }
+
+  private static boolean onlyReads(Task task, String volume) {
+    return task.getSpec().getContainer().getMountsList().stream()
+        .anyMatch(mount -> mount.getReadonly() && mount.getSource().equals(volume));
   }
 
   /** Creates missing volumes, as an Engine does for a container. */

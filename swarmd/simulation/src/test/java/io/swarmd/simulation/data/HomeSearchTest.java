@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -164,5 +165,83 @@ class HomeSearchTest {
     lose(deploy(spec).getFirst());
 
     assertThat(runs(tasks("one").getFirst())).isEqualTo(failsOver);
+  }
+
+  private static ServiceSpec.Builder mounting(ServiceSpec.Builder spec, String volume, boolean isReadOnly) {
+    spec.getTaskBuilder().getContainerBuilder().addMountsBuilder().setType(Mount.Type.VOLUME).setSource(volume)
+        .setTarget("/" + volume).setReadonly(isReadOnly);
+    return spec;
+  }
+
+  private void remove(String service) {
+    String id = swarm.view().byName(Table.SERVICE, service).iterator().next().getId();
+    swarm.leader().store().orElseThrow().update(tx -> {
+      tx.delete(Table.SERVICE, id);
+      return true;
+    });
+    settle();
+  }
+
+  @Test
+  void constraintThatRulesOutTheHomeNeverGivesAnEmptyVolume() {
+    String home = deploy(service("db", "postgres:17", 1, "rows")).getFirst().getNodeId();
+    deploy(mounting(service("backup", "app", 1, ""), "rows", false));
+    remove("db");
+    ServiceSpec.Builder elsewhere = service("db", "postgres:17", 1, "rows");
+    elsewhere.getTaskBuilder().getPlacementBuilder().addConstraints("node.hostname!=" + home);
+
+    assertThat(deploy(elsewhere)).singleElement().matches(task -> !runs(task));
+  }
+
+  @Test
+  void newSharedVolumeJoinsTheOtherDataOfItsServices() {
+    String home = deploy(service("db", "postgres:17", 1, "rows")).getFirst().getNodeId();
+    deploy(mounting(service("backup", "app", 0, ""), "dumps", false));
+
+    List<Task> tasks = deploy(mounting(service("db", "postgres:17", 1, "rows"), "dumps", false));
+
+    assertThat(tasks).filteredOn(HomeSearchTest::runs).extracting(Task::getNodeId).containsExactly(home);
+  }
+
+  @Test
+  void readerOfAnEmptyCopyDoesNotKeepTheWriterFromItsFiles() {
+    String reader = deploy(mounting(service("nginx", "nginx", 1, ""), "static", true)).getFirst().getNodeId();
+    String withFiles = reader.equals("w1") ? "w2" : "w1";
+    swarm.disk(withFiles).put("static", 5);
+
+    assertThat(deploy(service("app", "app", 1, "static"))).filteredOn(HomeSearchTest::runs).extracting(Task::getNodeId)
+        .containsExactly(withFiles);
+  }
+
+  @Test
+  void otherProgramWithTheNameOfARemovedDatabaseIsNotPinned() {
+    DataSwarm.NODES.forEach(node -> swarm.disk(node).setImageVolumes(_ -> Optional.of(DATA)));
+    deploy(service("one", "postgres:17", 1, ""));
+    remove("one");
+
+    lose(deploy(service("one", "app", 1, "")).getFirst());
+
+    assertThat(tasks("one")).singleElement().matches(HomeSearchTest::runs);
+    assertThat(Homes.all(swarm.view())).extracting(Home::target).containsExactly(DATA);
+  }
+
+  @Test
+  void homeThatNoTaskHasUsedGoesWithItsService() {
+    ServiceSpec.Builder spec = service("one", "app", 1, "rows");
+    spec.getTaskBuilder().getPlacementBuilder().addConstraints("node.hostname==none");
+    deploy(spec);
+    assertThat(Homes.all(swarm.view())).hasSize(1);
+
+    remove("one");
+
+    assertThat(Homes.all(swarm.view())).isEmpty();
+  }
+
+  @Test
+  void manyServicesGetTheirHomesInTurn() {
+    IntStream.range(0, 30).forEach(number -> commands.deploy(service("app" + number, "app", 1, "data" + number)));
+    settle();
+
+    assertThat(Homes.all(swarm.view())).hasSize(30).allMatch(Home::isConfirmed);
   }
 }

@@ -2,7 +2,9 @@ package io.swarmd.stacks.deploy;
 
 import com.google.protobuf.ByteString;
 import io.swarmd.api.ContainerSpec;
+import io.swarmd.api.Mount;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Task;
 import io.swarmd.api.v1.FileUpdate;
 import io.swarmd.api.v1.LocalVolumesCall;
 import io.swarmd.api.v1.NodeVolumes;
@@ -13,8 +15,11 @@ import io.swarmd.model.data.FileMerge;
 import io.swarmd.model.data.Home;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.files.PackedFiles;
+import io.swarmd.model.node.NodeName;
 import io.swarmd.model.release.Release;
+import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.text.VisibleText;
+import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.data.Homes;
@@ -35,8 +40,11 @@ record ChangedFiles(VolumeNodes nodes, StoreView before, StoreView after) {
 
   private static final int MAX_NAMED = 5;
 
+  /** One node's copy of a directory. */
+  private record Copy(String name, String nodeId) {}
+
   List<String> check(List<ServiceSpec> services) {
-    Map<Home, FileUpdate> updates = new LinkedHashMap<>();
+    Map<Copy, FileUpdate> updates = new LinkedHashMap<>();
     for (ServiceSpec spec : services) {
       ContainerSpec container = spec.getTask().getContainer();
       container.getConfigsList().forEach(file -> add(spec, file.getFile().getName(), updates, view ->
@@ -47,19 +55,31 @@ record ChangedFiles(VolumeNodes nodes, StoreView before, StoreView after) {
     return updates.entrySet().stream().flatMap(update -> refusal(update.getKey(), update.getValue()).stream()).toList();
   }
 
-  private void add(ServiceSpec spec, String target, Map<Home, FileUpdate> updates,
+  private void add(ServiceSpec spec, String target, Map<Copy, FileUpdate> updates,
       Function<StoreView, Optional<ByteString>> data) {
-    Optional<Home> home = PackedFiles.filledMount(target, spec.getAnnotations(), spec.getTask())
-        .flatMap(mount -> VolumeNames.mounted(mount, spec.getAnnotations(), 1)).flatMap(name -> Homes.named(name, before))
-        .filter(found -> !found.isForgotten());
-    if (home.isEmpty() || updates.containsKey(home.get())) {
+    Optional<Mount> mount = PackedFiles.filledMount(target, spec.getAnnotations(), spec.getTask());
+    if (mount.isEmpty() || data.apply(before).equals(data.apply(after))) {
       return;
     }
-    Optional<ByteString> previous = data.apply(before);
-    if (!previous.equals(data.apply(after))) {
-      updates.put(home.get(), FileUpdate.newBuilder().setName(home.get().localName()).putAllFiles(digests(data.apply(after)))
-          .putAllPrevious(digests(previous)).build());
+    FileUpdate update = FileUpdate.newBuilder().putAllFiles(digests(data.apply(after)))
+        .putAllPrevious(digests(data.apply(before))).build();
+    copies(spec, mount.get()).forEach(copy -> updates.putIfAbsent(copy, update.toBuilder().setName(copy.name()).build()));
+  }
+
+  /** Without a home, each node that runs a task has its own. */
+  private List<Copy> copies(ServiceSpec spec, Mount mount) {
+    Optional<String> name = VolumeNames.mounted(mount, spec.getAnnotations(), 1);
+    if (name.isEmpty()) {
+      return List.of();
     }
+    Optional<Home> home = Homes.named(name.get(), before).filter(found -> !found.isForgotten());
+    if (home.isPresent() && VolumeNames.followsHome(mount, spec)) {
+      return List.of(new Copy(name.get(), home.get().nodeId()));
+    }
+    return before.byName(Table.SERVICE, spec.getAnnotations().getName()).stream()
+        .flatMap(service -> before.find(Index.TASK_BY_SERVICE, service.getId()).stream())
+        .filter(task -> TaskStates.onAgent(task) && TaskStates.wanted(task) && Homes.mountedBy(task).contains(name.get()))
+        .map(Task::getNodeId).distinct().sorted().map(nodeId -> new Copy(name.get(), nodeId)).toList();
   }
 
   private static Map<String, String> digests(Optional<ByteString> data) {
@@ -70,17 +90,17 @@ record ChangedFiles(VolumeNodes nodes, StoreView before, StoreView after) {
     }
   }
 
-  private Optional<String> refusal(Home home, FileUpdate update) {
-    String where = home.contents() + " on " + home.nodeName();
-    if (before.get(Table.NODE, home.nodeId()).filter(Release::isOutdated).isPresent()) {
+  private Optional<String> refusal(Copy copy, FileUpdate update) {
+    String where = VolumeNames.describe(copy.name()) + " on " + NodeName.of(before.get(Table.NODE, copy.nodeId()), copy.nodeId());
+    if (before.get(Table.NODE, copy.nodeId()).filter(Release::isOutdated).isPresent()) {
       return Optional.of("changed files cannot be sent into " + where + ": upgrade swarmd there");
     }
-    NodeVolumes response = nodes.query(List.of(home.nodeId()), LocalVolumesCall.newBuilder().addUpdates(update).build()).join()
-        .getOrDefault(home.nodeId(), NodeVolumes.getDefaultInstance());
+    NodeVolumes response = nodes.query(List.of(copy.nodeId()), LocalVolumesCall.newBuilder().addUpdates(update).build()).join()
+        .getOrDefault(copy.nodeId(), NodeVolumes.getDefaultInstance());
     if (!response.getError().isEmpty()) {
       return Optional.of("the changed files for " + where + " cannot be compared with its own: " + response.getError());
     }
-    List<String> conflicts = response.getVolumesList().stream().flatMap(copy -> copy.getConflictsList().stream()).toList();
+    List<String> conflicts = response.getVolumesList().stream().flatMap(found -> found.getConflictsList().stream()).toList();
     if (conflicts.isEmpty()) {
       return Optional.empty();
     }

@@ -4,11 +4,13 @@ import io.swarmd.agent.docker.data.EngineVolumes.User;
 import io.swarmd.api.Mount;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.VolumeCopy;
 import io.swarmd.identity.file.DurableFile;
 import io.swarmd.model.data.AnonymousVolume;
 import io.swarmd.model.data.Replica;
 import io.swarmd.model.data.SlotVolumes;
 import io.swarmd.model.oneoff.OneOff;
+import io.swarmd.model.service.Stack;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +45,7 @@ public final class AnonymousVolumes {
   private static final String PREFIX = "slot-volume-";
 
   /** @param slot the service's id and the slot's number */
-  private record Kept(String slot, String replica, AnonymousVolume volume) {}
+  private record Kept(String slot, String replica, String stack, AnonymousVolume volume) {}
 
   private final VolumeMoves moves;
   private final Path directory;
@@ -58,8 +60,8 @@ public final class AnonymousVolumes {
         for (Path file : files) {
           String name = file.getFileName().toString().substring(PREFIX.length());
           List<String> lines = Files.readAllLines(file);
-          if (AnonymousVolume.isName(name) && lines.size() == 3) {
-            kept.put(name, new Kept(lines.get(0), lines.get(1), new AnonymousVolume(name, lines.get(2))));
+          if (AnonymousVolume.isName(name) && lines.size() == 4) {
+            kept.put(name, new Kept(lines.get(0), lines.get(1), lines.get(2), new AnonymousVolume(name, lines.get(3))));
           }
         }
       } catch (IOException failure) {
@@ -94,7 +96,7 @@ public final class AnonymousVolumes {
       try {
         if (AnonymousVolume.holdsData(volume.target()) && mount(volume, task).isPresent()) {
           own.add(volume);
-          record(new Kept(slotOf(task), Replica.of(task).toString(), volume));
+          record(new Kept(slotOf(task), Replica.of(task).toString(), Stack.of(task.getServiceAnnotations()), volume));
         } else {
           // A spec or a home names it now.
           forget(volume.name());
@@ -112,7 +114,7 @@ public final class AnonymousVolumes {
       touch(file);
     } else {
       Files.createDirectories(directory);
-      String text = String.join("\n", volume.slot(), volume.replica(), volume.volume().target());
+      String text = String.join("\n", volume.slot(), volume.replica(), volume.stack(), volume.volume().target());
       DurableFile.write(file, text.getBytes(StandardCharsets.UTF_8), DurableFile.PRIVATE);
     }
   }
@@ -145,6 +147,14 @@ public final class AnonymousVolumes {
         .flatMap(volume -> mount(volume, task).stream()).toList());
   }
 
+  /** Fails while another container runs with the volume. */
+  public void requireUnused(AnonymousVolume volume) {
+    moves.volumes().users(volume.name()).stream().filter(User::isRunning).findFirst().ifPresent(user -> {
+      throw new IllegalStateException("container " + user.name() + " still runs with the database at " + volume.target()
+          + ": update the service stop-first");
+    });
+  }
+
   /** Whether a volume must outlive its container. */
   public boolean isKept(String name) {
     try {
@@ -154,9 +164,9 @@ public final class AnonymousVolumes {
     }
   }
 
-  /** Such as "db.1". */
-  Optional<String> replicaOf(String name) {
-    return Optional.ofNullable(kept.get(name)).map(Kept::replica);
+  /** Adds whose data it is, if it is kept. */
+  void describe(VolumeCopy.Builder copy) {
+    Optional.ofNullable(kept.get(copy.getName())).ifPresent(found -> copy.setSlot(found.replica()).setStack(found.stack()));
   }
 
   void deleteUnused(Instant now) {

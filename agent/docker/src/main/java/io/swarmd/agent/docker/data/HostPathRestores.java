@@ -27,13 +27,26 @@ record HostPathRestores(Engine engine, VolumeMoves moves, Optional<MountedDisks>
 
   /** Returns the path without links, or throws why no restore may replace it. */
   Path requireRestorable(DataFiles files) throws IOException {
+    requireMounted(files);
+    return RestorablePath.resolve(files.path(), writablePaths(), HostPathProbe.ofThisMachine());
+  }
+
+  /** Returns the path without links, for writing single files. */
+  Path followLinks(DataFiles files) throws IOException {
+    requireMounted(files);
+    return RestorablePath.followLinks(files.path(), writablePaths());
+  }
+
+  private void requireMounted(DataFiles files) throws IOException {
     if (disks.isPresent()) {
       disks.get().requireMounted(files.path());
     }
-    // Also the containers that have stopped, as the tasks have for a restore.
-    List<Path> writable = DataFiles.uses(engine, "/containers/json?all=1").stream()
+  }
+
+  /** Also of the containers that have stopped, as the tasks have for a restore. */
+  private List<Path> writablePaths() throws IOException {
+    return DataFiles.uses(engine, "/containers/json?all=1").stream()
         .filter(use -> use.writes() && use.isOfApplicationPath()).map(Use::source).map(Path::of).toList();
-    return RestorablePath.resolve(files.path(), writable, HostPathProbe.ofThisMachine());
   }
 
   /**

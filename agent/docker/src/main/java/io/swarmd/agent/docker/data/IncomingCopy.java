@@ -9,10 +9,12 @@ import io.swarmd.api.v1.VolumeBegin;
 import io.swarmd.api.v1.VolumeRecord;
 import io.swarmd.api.v1.VolumeRecord.State;
 import io.swarmd.http.Closeables;
+import io.swarmd.identity.file.DurableFile;
 import io.swarmd.model.data.VolumeNames;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -48,8 +50,6 @@ final class IncomingCopy {
   /** Returns when the whole copy is on the disk, at once if it already was. */
   void run() throws IOException {
     moves.exclusively(name, VolumeNames.isDirectory(name) ? this::copyDirectory : this::copyVolume);
-    // It describes the files of an earlier copy.
-    Files.deleteIfExists(moves.sentRecord(name));
   }
 
   private InputStream open() throws IOException {
@@ -154,7 +154,15 @@ final class IncomingCopy {
     }
   }
 
+  /** Writes what the sender keeps beside the files. */
   private void stamp(VolumeBegin begin) throws IOException {
+    Path sent = moves.sentRecord(name);
+    if (begin.hasSentFiles()) {
+      Files.createDirectories(sent.getParent());
+      DurableFile.write(sent, begin.getSentFiles().toByteArray(), DurableFile.PRIVATE);
+    } else {
+      Files.deleteIfExists(sent);
+    }
     if (begin.hasStamp()) {
       moves.stamps().write(name, VolumeGuard.received(begin.getStamp()));
     }

@@ -73,8 +73,8 @@ public final class LocalVolumeCalls {
       }
       moves.stamps().read(copy.getName()).ifPresent(copy::setStamp);
       copy.setIrreplaceable(moves.isOpen() && moves.records().find(copy.getName()).isEmpty());
-      moves.anonymous().flatMap(kept -> kept.replicaOf(copy.getName())).ifPresent(copy::setSlot);
       copy.setStack(volume.path("Labels").path(Stack.LABEL).asText()).setEmpty(isEmpty(volume, copy.getOptionsMap()));
+      moves.anonymous().ifPresent(kept -> kept.describe(copy));
       copy.setInUse(withWriters(copy.getName(), byIsTask.get(true)).getContainersCount() > 0);
       if (call.getMeasure() && engine.isOnThisMachine() && VolumeNames.isLocal(copy.getDriver(), copy.getOptionsMap())) {
         // A huge volume leaves time for the others.

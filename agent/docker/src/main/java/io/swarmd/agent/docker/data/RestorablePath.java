@@ -14,12 +14,21 @@ final class RestorablePath {
 
   private RestorablePath() {}
 
+  static Path resolve(Path path, List<Path> writable, HostPathProbe machine) throws IOException {
+    Path real = followLinks(path, writable);
+    Optional<String> disk = machine.mountPointBelow(real);
+    if (disk.isPresent()) {
+      throw new IOException("a file system is mounted within it, at " + disk.get() + ": unmount it first");
+    }
+    return real;
+  }
+
   /**
    * Follows the links that the machine's owner has made, as an Engine does.
    *
    * @param writable the paths that containers can write to, and where they could thus have put a link
    */
-  static Path resolve(Path path, List<Path> writable, HostPathProbe machine) throws IOException {
+  static Path followLinks(Path path, List<Path> writable) throws IOException {
     Path real = path.getRoot();
     for (Path name : path.normalize()) {
       Path next = real.resolve(name);
@@ -30,10 +39,6 @@ final class RestorablePath {
     }
     if (HostPaths.isSystem(real.toString())) {
       throw new IOException(real + " belongs to the operating system");
-    }
-    Optional<String> disk = machine.mountPointBelow(real);
-    if (disk.isPresent()) {
-      throw new IOException("a file system is mounted within it, at " + disk.get() + ": unmount it first");
     }
     return real;
   }

@@ -5,7 +5,6 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import io.swarmd.agent.system.SystemCalls;
 import io.swarmd.api.v1.FileUpdate;
 import io.swarmd.api.v1.PackedFile;
-import io.swarmd.api.v1.PackedFolder;
 import io.swarmd.identity.file.DurableFile;
 import io.swarmd.model.data.FileMerge;
 import io.swarmd.model.files.PackedFiles;
@@ -13,16 +12,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SecureDirectoryStream;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.slf4j.Logger;
@@ -30,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Brings the files that a deploy sends into a writable directory up to date, by the rules of {@link FileMerge}. It deletes
- * nothing. Containers may put links there at any time, so it follows none when it writes. Calls block.
+ * nothing. Calls block.
  *
  * @param record has the digests of what was last sent
  */
@@ -41,11 +35,6 @@ public record SentFiles(Path directory, Path record) {
   private static final String OTHER = "other";
   private static final Set<String> SERVER_FILES = Set.of("PG_VERSION", "ibdata1", "WiredTiger");
   private static final byte[] SQLITE_HEADER = "SQLite format 3".getBytes(StandardCharsets.US_ASCII);
-
-  /** Creates a file or a directory at a path that no container can reach. */
-  public interface Stager {
-    void write(PackedFile file, Path path) throws IOException;
-  }
 
   /** The paths that the update cannot write. The first call records what earlier deploys have sent. */
   List<String> conflicts(FileUpdate update) throws IOException {
@@ -62,8 +51,8 @@ public record SentFiles(Path directory, Path record) {
     return conflicts;
   }
 
-  /** Without a record, as after the first copy or a move, it takes the files for what was last sent. */
-  public void update(PackedFile packed, Stager stager) throws IOException {
+  /** Without a record, as after the first copy, it takes the files for what was last sent. */
+  public void update(PackedFile packed) throws IOException {
     Map<String, String> wanted = FileMerge.digests(packed);
     if (Files.notExists(record)) {
       save(wanted);
@@ -74,7 +63,7 @@ public record SentFiles(Path directory, Path record) {
     for (Map.Entry<String, String> file : wanted.entrySet()) {
       FileMerge merge = merge(file.getKey(), file.getValue(), before);
       if (merge == FileMerge.WRITE) {
-        write(packed, file.getKey(), stager);
+        SentFileWriter.write(directory, packed, file.getKey());
       }
       if (merge == FileMerge.CONFLICT) {
         log.warn("{} keeps its own version of {}", directory, file.getKey());
@@ -131,53 +120,6 @@ public record SentFiles(Path directory, Path record) {
     }
     Path database = file.resolveSibling(file.getFileName().toString().replaceFirst("-(wal|shm|journal)$", ""));
     return Files.isRegularFile(database, NOFOLLOW_LINKS) && Arrays.equals(start(database, SQLITE_HEADER.length), SQLITE_HEADER);
-  }
-
-  private void write(PackedFile root, String path, Stager stager) throws IOException {
-    Path staged = directory.resolveSibling(".swarmd-sent-" + directory.getFileName());
-    try (SecureDirectoryStream<Path> beside = open(staged.getParent()); SecureDirectoryStream<Path> top = open(directory)) {
-      write(root, List.of(path.split("/", -1)), top, file -> stager.write(file, staged), beside, staged.getFileName());
-    }
-  }
-
-  private interface Staging {
-    void write(PackedFile file) throws IOException;
-  }
-
-  /** Renames a complete file into place, or the first directory on its path that is missing. */
-  private static void write(PackedFile folder, List<String> names, SecureDirectoryStream<Path> into, Staging staging,
-      SecureDirectoryStream<Path> beside, Path staged) throws IOException {
-    PackedFile file = folder.getFolder().getFilesList().stream().filter(each -> each.getName().equals(names.getFirst()))
-        .findFirst().orElseThrow();
-    Path name = PackedFiles.path(file.getName());
-    Optional<PosixFileAttributes> old = attributes(into, name);
-    if (old.isEmpty() || !file.hasFolder()) {
-      staging.write(file.hasFolder() ? file.toBuilder().setFolder(PackedFolder.getDefaultInstance()).build() : file);
-      if (old.filter(PosixFileAttributes::isRegularFile).isPresent() && !file.hasLink()) {
-        // The program may run as another user than the one who has the file on their machine.
-        PosixFileAttributeView owner = beside.getFileAttributeView(staged, PosixFileAttributeView.class, NOFOLLOW_LINKS);
-        owner.setGroup(old.get().group());
-        owner.setOwner(old.get().owner());
-      }
-      beside.move(staged, into, name);
-    }
-    if (file.hasFolder()) {
-      try (SecureDirectoryStream<Path> inner = into.newDirectoryStream(name, NOFOLLOW_LINKS)) {
-        write(file, names.subList(1, names.size()), inner, staging, beside, staged);
-      }
-    }
-  }
-
-  private static Optional<PosixFileAttributes> attributes(SecureDirectoryStream<Path> directory, Path name) throws IOException {
-    try {
-      return Optional.of(directory.getFileAttributeView(name, PosixFileAttributeView.class, NOFOLLOW_LINKS).readAttributes());
-    } catch (NoSuchFileException missing) {
-      return Optional.empty();
-    }
-  }
-
-  private static SecureDirectoryStream<Path> open(Path directory) throws IOException {
-    return (SecureDirectoryStream<Path>) Files.newDirectoryStream(directory);
   }
 
   private Map<String, String> lastSent() throws IOException {

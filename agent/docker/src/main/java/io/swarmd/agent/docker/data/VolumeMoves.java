@@ -1,5 +1,6 @@
 package io.swarmd.agent.docker.data;
 
+import com.google.protobuf.ByteString;
 import io.swarmd.agent.data.OfferedVolumes;
 import io.swarmd.agent.data.RemoteVolumes;
 import io.swarmd.agent.data.VolumeGuard;
@@ -16,6 +17,7 @@ import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.digest.Sha256;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -111,7 +113,7 @@ public final class VolumeMoves implements AutoCloseable {
   /** The files that deploys send into a directory, or into a volume on the Engine's own disk. */
   public SentFiles sentFiles(String name) throws IOException {
     Optional<DataFiles> hostPath = DataFiles.ofHostPath(name, Map.of());
-    Path directory = hostPath.isPresent() ? hostPaths().resolve(hostPath.get())
+    Path directory = hostPath.isPresent() ? hostPaths().restores().followLinks(hostPath.get())
         : Path.of(new VolumeDirectories(engine, volumes).existing(name).directory());
     return new SentFiles(directory, sentRecord(name));
   }
@@ -267,6 +269,9 @@ public final class VolumeMoves implements AutoCloseable {
       guard.require(call.getClaim());
     }
     stamps.read(wanted.getName()).ifPresent(begin::setStamp);
+    if (Files.exists(sentRecord(wanted.getName()))) {
+      begin.setSentFiles(ByteString.copyFrom(Files.readAllBytes(sentRecord(wanted.getName()))));
+    }
     if (VolumeNames.isDirectory(wanted.getName())) {
       sendDirectory(call, begin, parts);
       return;

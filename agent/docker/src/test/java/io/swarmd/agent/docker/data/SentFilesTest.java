@@ -10,6 +10,7 @@ import io.swarmd.model.data.FileMerge;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,22 +30,22 @@ class SentFilesTest {
     send(file("app.conf", "1"));
   }
 
-  private static PackedFile file(String name, String content) {
-    return PackedFile.newBuilder().setName(name).setContent(ByteString.copyFromUtf8(content)).build();
+  private PackedFile file(String name, String content) throws IOException {
+    return owned(name, 0640).setContent(ByteString.copyFromUtf8(content)).build();
   }
 
-  private static PackedFile folder(String name, PackedFile... inner) {
-    return PackedFile.newBuilder().setName(name).setFolder(PackedFolder.newBuilder().addAllFiles(List.of(inner))).build();
+  /** Only root can give a file away. */
+  private PackedFile.Builder owned(String name, int mode) throws IOException {
+    return PackedFile.newBuilder().setName(name).setMode(mode).setUid((int) Files.getAttribute(root, "unix:uid"))
+        .setGid((int) Files.getAttribute(root, "unix:gid"));
+  }
+
+  private PackedFile folder(String name, PackedFile... inner) throws IOException {
+    return owned(name, 0755).setFolder(PackedFolder.newBuilder().addAllFiles(List.of(inner))).build();
   }
 
   private void send(PackedFile... inner) throws IOException {
-    files.update(folder("", inner), (file, path) -> {
-      if (file.hasFolder()) {
-        Files.createDirectory(path);
-      } else {
-        Files.write(path, file.getContent().toByteArray());
-      }
-    });
+    files.update(folder("", inner));
   }
 
   private List<String> conflicts(PackedFile... inner) throws IOException {
@@ -86,5 +87,18 @@ class SentFilesTest {
     assertThat(outside).isEmptyDirectory();
     assertThat(directory.resolve("pg/a")).doesNotExist();
     assertThat(directory.resolve("app.db-wal")).doesNotExist();
+  }
+
+  @Test
+  void fileIsStagedWithinTheDirectoryButNotThroughALink() throws IOException {
+    Path outside = Files.writeString(root.resolve("outside"), "foreign");
+    Files.createSymbolicLink(directory.resolve(".swarmd-sent"), outside);
+
+    send(file("app.conf", "2"));
+
+    assertThat(outside).hasContent("foreign");
+    assertThat(directory.toFile().list()).containsExactly("app.conf");
+    assertThat(Files.getPosixFilePermissions(directory.resolve("app.conf")))
+        .isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
   }
 }
