@@ -2,6 +2,7 @@ package io.swarmd.model.update;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarmd.api.Mount;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.UpdateConfig;
@@ -13,6 +14,8 @@ import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class UpdateRuleTest {
 
@@ -54,5 +57,17 @@ class UpdateRuleTest {
     assertThat(rule(ServiceSpec.newBuilder().setUpdate(config), UpdateState.UNKNOWN).watch()).hasSeconds(11);
     config.setFailureAction(FailureAction.CONTINUE);
     assertThat(rule(ServiceSpec.newBuilder().setUpdate(config), UpdateState.UNKNOWN).watch()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"postgres:17, '', STOP_FIRST", "rabbitmq:4, '', STOP_FIRST", "rabbitmq:4, queues, START_FIRST",
+      "redis:7, '', START_FIRST", "nginx, '', START_FIRST"})
+  void serverWithAnAnonymousVolumeStopsFirst(String image, String volume, UpdateOrder order) {
+    Service.Builder service = Service.newBuilder();
+    service.getSpecBuilder().getUpdateBuilder().setOrder(UpdateOrder.START_FIRST);
+    service.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage(image)
+        .addMountsBuilder().setType(Mount.Type.VOLUME).setSource(volume).setTarget("/data");
+
+    assertThat(UpdateRule.of(service.build()).order()).isEqualTo(order);
   }
 }

@@ -16,12 +16,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The volumes of a stack on three machines with real Engines, driven by the launcher of swarmctl. */
 @Tag("soak")
@@ -138,6 +141,47 @@ class LocalVolumesSoakTest {
     on(second, "echo edited > /mnt/shop/data/media/rows");
     assertThat(move(first, second).text()).contains(name(second) + " has other files at /mnt/shop/data");
     awaitHostRows(first, "0 1 1 1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void changedFileFromALaptopArrivesUnlessTheNodeHasChangedItToo(boolean isPinned) throws IOException {
+    assertThat(sendConfiguration("1", isPinned).orFail()).doesNotContain("does not receive");
+    Swarmd node = awaitConfiguration("1");
+
+    sendConfiguration("2", isPinned).orFail();
+    awaitConfiguration("2");
+    if (isPinned) {
+      swarmctl("service", "scale", "shop_web=0").orFail();
+      Swarmd other = machines.nodes().stream().filter(each -> each != node).findFirst().orElseThrow();
+      move(node, other).orFail();
+    }
+    sendConfiguration("3", isPinned).orFail();
+    Engine engine = machines.engineOf(awaitConfiguration("3"));
+
+    engine.in(engine.container("shop_web").orElseThrow(), "echo edited > /conf/rows").orFail();
+    assertThat(sendConfiguration("4", isPinned).text()).contains("has its own version of rows", "Nothing was changed");
+    awaitConfiguration("edited");
+  }
+
+  /** A client that cannot see the manager's certificate is on another machine. */
+  private Output sendConfiguration(String content, boolean isPinned) throws IOException {
+    Path project = Files.createDirectories(machines.directory().resolve("laptop/conf")).getParent();
+    Files.writeString(project.resolve("conf/rows"), content);
+    Files.writeString(project.resolve("compose.yaml"), """
+        services:
+          web: {image: %s, command: [sleep, "1000"], stop_grace_period: 0s, volumes: ["./conf:/conf"], deploy: {labels: {%s}}}
+        """.formatted(PythonImage.NAME, isPinned ? "" : "swarmd.unpinned: /conf"));
+    Swarmd manager = machines.leader();
+    return manager.machine().run("unshare", "-m", "sh", "-c", "mount -t tmpfs tmpfs \"$0\" && exec \"$@\"",
+        manager.state().resolve("certificates").toString(), Checkout.file("bin/swarmctl").toString(), "--socket",
+        manager.socket().toString(), "stack", "deploy", "--resolve-image", "never", "-c", project + "/compose.yaml", "shop");
+  }
+
+  private Swarmd awaitConfiguration(String content) {
+    return await().atMost(Swarm.PATIENCE).until(
+        () -> machines.nodes().stream().filter(node -> rows(node, "shop_web", "conf").equals(content)).findFirst(),
+        Optional::isPresent).orElseThrow();
   }
 
   private static String on(Swarmd node, String script) {
