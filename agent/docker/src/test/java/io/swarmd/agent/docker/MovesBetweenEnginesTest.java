@@ -303,7 +303,7 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
     in("b", "echo current > rows");
     VolumeRun cancelled = downloaded("cancelled");
     assertThat(stepAfterRestart(cancelled.toBuilder().setCancelReason("enough").build()).getError()).isEqualTo("enough");
-    assertThat(stepAfterRestart(cancelled).getError()).contains("gave up");
+    assertThat(stepAfterRestart(cancelled).getError()).isEqualTo("enough");
 
     VolumeRun restore = downloaded("backup");
     assertThat(stepAfterRestart(restore).getStamp()).isEqualTo(restore.getStamp());
@@ -440,10 +440,10 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
 
   @Test
   void anonymousVolumeGoesToTheNextTaskOfItsSlotOnly() {
-    String count = "echo >> /data/runs; exit $(wc -l < /data/runs)";
+    String count = "echo >> /data/runs; mapfile runs < /data/runs; exit ${#runs[@]}";
     for (int[] slotAndRuns : new int[][] {{1, 1}, {1, 2}, {2, 1}, {1, 3}}) {
       Task.Builder task = TestTasks.task("anonymous" + ++made, container -> container.setImage(EngineImage.NAME)
-          .addCommand("sh").addArgs("-c").addArgs(count)
+          .addCommand("bash").addArgs("-c").addArgs(count)
           .addMounts(Mount.newBuilder().setType(Mount.Type.VOLUME).setTarget("/data")))
           .setServiceId(volume).setSlot(slotAndRuns[0]).setNodeId("a" + volume);
       nodes.get("a").assign(task);

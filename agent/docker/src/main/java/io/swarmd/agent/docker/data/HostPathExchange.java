@@ -1,40 +1,23 @@
 package io.swarmd.agent.docker.data;
 
+import io.swarmd.agent.docker.data.SwapJournal.Phase;
 import io.swarmd.agent.system.SystemCalls;
 import io.swarmd.identity.file.Directories;
 import io.swarmd.identity.file.DurableFile;
 import io.swarmd.model.data.VolumeChecks;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
 /**
  * Exchanges the files of a host path with those of a spare volume (docs/reference/volume-backups.md, "Host paths"). This cannot
- * be atomic, so a file in the spare has the phase, and each phase can be repeated.
+ * be atomic, so the journal of the spare has the phase, and each phase can be repeated.
  *
  * @param spare the Engine's directory of that volume
  * @param incoming has the new files: the spare's own, or a download beside them
  */
 record HostPathExchange(Path spare, Path incoming, String runId) {
-
-  enum Phase {
-    /** The path is unchanged. */
-    NEW,
-    /** The spare has a copy of the old files, and the path any part of the old or the new ones. */
-    REPLACING,
-    /** The path has the new files. */
-    REPLACED,
-    /** The spare has the old files as its own, too. */
-    DONE,
-    /** The path has the old files, and keeps them. */
-    ABORTED
-  }
-
-  private Path journal() {
-    return spare.resolve("swarmd-restore-" + runId);
-  }
 
   /** Holds the old files and their stamp, as the directory of a volume does. */
   private Path outgoing() {
@@ -50,18 +33,12 @@ record HostPathExchange(Path spare, Path incoming, String runId) {
     return spare.resolve(EngineVolumes.DATA);
   }
 
-  Phase phase() throws IOException {
-    return Files.exists(journal()) ? Phase.valueOf(Files.readAllLines(journal()).getFirst()) : Phase.NEW;
-  }
-
-  /** Why it was aborted. */
-  String error() throws IOException {
-    return Files.readAllLines(journal()).getLast();
+  SwapJournal.Entry state() throws IOException {
+    return new SwapJournal(spare).of(runId);
   }
 
   private void enter(Phase phase, String error) throws IOException {
-    String text = phase + "\n" + error.replaceAll("\\s+", " ");
-    DurableFile.write(journal(), text.getBytes(StandardCharsets.UTF_8), DurableFile.PRIVATE);
+    new SwapJournal(spare).enter(runId, phase, error);
   }
 
   /** Leaves the phase NEW, unless it throws. */
@@ -117,6 +94,6 @@ record HostPathExchange(Path spare, Path incoming, String runId) {
       DurableFile.rename(outgoing().resolve(VolumeChecks.STAMP_FILE), spare.resolve(VolumeChecks.STAMP_FILE));
     }
     Directories.deleteTree(outgoing());
-    enter(Phase.DONE, "");
+    enter(Phase.SWAPPED, "");
   }
 }

@@ -19,12 +19,12 @@ import java.util.function.Supplier;
  * Sends and receives the files of a directory, or of a volume that binds one (docs/reference/orchestration/host-directories.md,
  * "Moves"). Owners keep their numbers, as Engines do not remap these files. Calls block.
  */
-record HostPathMoves(Engine engine, HostPathRestores restores, CopiedPaths copies) {
+record HostPathMoves(Engine engine, EngineVolumes volumes, WritablePaths paths, CopiedPaths copies) {
 
   /** Returns the path without links. */
   Path resolve(DataFiles files) throws IOException {
-    new VolumeDirectories(engine, restores.moves().volumes()).engineRoot();
-    return restores.requireRestorable(files);
+    new VolumeDirectories(engine, volumes).engineRoot();
+    return paths.requireRestorable(files);
   }
 
   private static HostPath inspect(DataFiles files) throws IOException {

@@ -1,15 +1,13 @@
 package io.swarmd.agent.docker.data;
 
+import io.swarmd.agent.docker.data.SwapJournal.Phase;
 import io.swarmd.agent.system.SystemCalls;
 import io.swarmd.identity.file.Directories;
 import io.swarmd.identity.file.DurableFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -20,51 +18,35 @@ import java.util.stream.Stream;
  */
 record VolumeExchange(Path volume, Path spare) {
 
-  private static final String JOURNAL = "swarmd-restores";
-  private static final String SWAPPED = "swapped ";
-  private static final String ABORTED = "aborted ";
-  private static final int MAX_JOURNAL_LINES = 100;
-
-  /** Where a complete download waits, as in release 0.4. */
-  Path download() {
+  /** Where a complete download waits. */
+  static Path download(Path spare) {
     return spare.resolve("fetched");
   }
 
-  boolean hasSwapped(String run) throws IOException {
-    return journal(volume).contains(SWAPPED + run);
+  Path download() {
+    return download(spare);
   }
 
-  boolean isAborted(String run) throws IOException {
-    return journal(spare).contains(ABORTED + run) || journal(volume).contains(ABORTED + run);
+  SwapJournal.Entry state(String run) throws IOException {
+    SwapJournal.Entry own = new SwapJournal(volume).of(run);
+    SwapJournal.Entry ofSpare = new SwapJournal(spare).of(run);
+    return own.phase() == Phase.NEW && ofSpare.phase() == Phase.ABORTED ? ofSpare : own;
   }
 
   boolean isPrepared(String run) throws IOException {
-    return journal(spare).contains(SWAPPED + run);
+    return new SwapJournal(spare).of(run).phase() == Phase.SWAPPED;
   }
 
   /** Writes the journal that the volume will have. */
   void prepare(String run) throws IOException {
-    Stream<String> aborted = journal(spare).stream().filter(line -> line.startsWith(ABORTED));
-    write(Stream.concat(aborted, journal(volume).stream()), SWAPPED + run);
+    SwapJournal journal = new SwapJournal(spare);
+    Stream<SwapJournal.Entry> aborted = journal.entries().stream().filter(entry -> entry.phase() == Phase.ABORTED);
+    journal.write(Stream.concat(aborted, new SwapJournal(volume).entries().stream()).toList(),
+        new SwapJournal.Entry(run, Phase.SWAPPED, ""));
   }
 
-  /** Makes sure that the run never swaps. */
-  void abort(String run) throws IOException {
-    write(journal(spare).stream().filter(line -> !line.equals(SWAPPED + run)), ABORTED + run);
-  }
-
-  private void write(Stream<String> earlier, String line) throws IOException {
-    List<String> lines = Stream.concat(earlier, Stream.of(line)).distinct().toList();
-    String text = String.join("\n", lines.subList(Math.max(0, lines.size() - MAX_JOURNAL_LINES), lines.size()));
-    DurableFile.write(spare.resolve(JOURNAL), text.getBytes(StandardCharsets.UTF_8), DurableFile.PRIVATE);
-  }
-
-  private static List<String> journal(Path directory) throws IOException {
-    try {
-      return Files.readAllLines(directory.resolve(JOURNAL));
-    } catch (NoSuchFileException none) {
-      return List.of();
-    }
+  void abort(String run, String error) throws IOException {
+    new SwapJournal(spare).enter(run, Phase.ABORTED, error);
   }
 
   boolean hasDownload() {

@@ -113,7 +113,7 @@ public final class VolumeMoves implements AutoCloseable {
   /** The files that deploys send into a directory, or into a volume on the Engine's own disk. */
   public SentFiles sentFiles(String name) throws IOException {
     Optional<DataFiles> hostPath = DataFiles.ofHostPath(name, Map.of());
-    Path directory = hostPath.isPresent() ? hostPaths().restores().followLinks(hostPath.get())
+    Path directory = hostPath.isPresent() ? hostPaths().paths().followLinks(hostPath.get())
         : Path.of(new VolumeDirectories(engine, volumes).existing(name).directory());
     return new SentFiles(directory, sentRecord(name));
   }
@@ -131,7 +131,7 @@ public final class VolumeMoves implements AutoCloseable {
   }
 
   HostPathMoves hostPaths() {
-    return new HostPathMoves(engine, new HostPathRestores(engine, this, disks), new CopiedPaths(records().directory()));
+    return new HostPathMoves(engine, volumes, new WritablePaths(engine, disks), new CopiedPaths(records().directory()));
   }
 
   PausedContainers pausedContainers() {

@@ -3,7 +3,7 @@ package io.swarmd.agent.docker.data;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.swarmd.agent.docker.data.HostPathExchange.Phase;
+import io.swarmd.agent.docker.data.SwapJournal.Phase;
 import io.swarmd.identity.file.Directories;
 import io.swarmd.model.data.VolumeChecks;
 import java.io.IOException;
@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HostPathExchangeTest {
@@ -64,13 +65,13 @@ class HostPathExchangeTest {
     exchange.saveOldFiles(path, Optional.of(new byte[] {1}));
     Files.delete(path.resolve("orders"));
     Files.writeString(Files.createDirectory(path.resolve("uploads")).resolve("invoice"), "n");
-    assertThat(exchange.phase()).isEqualTo(Phase.REPLACING);
+    assertThat(exchange.state().phase()).isEqualTo(Phase.REPLACING);
 
     exchange.replace(path);
     exchange.finish();
     exchange.finish();
 
-    assertThat(exchange.phase()).isEqualTo(Phase.DONE);
+    assertThat(exchange.state().phase()).isEqualTo(Phase.SWAPPED);
     assertThat(path.resolve("uploads/invoice")).hasContent("new");
     assertThat(exchange.data().resolve("orders")).hasContent("old");
     assertThat(spare.resolve(VolumeChecks.STAMP_FILE)).hasBinaryContent(new byte[] {1});
@@ -87,8 +88,8 @@ class HostPathExchangeTest {
 
     exchange.replace(path);
 
-    assertThat(exchange.phase()).isEqualTo(Phase.ABORTED);
-    assertThat(exchange.error()).startsWith("not all files can be copied: cp:");
+    assertThat(exchange.state().phase()).isEqualTo(Phase.ABORTED);
+    assertThat(exchange.state().error()).startsWith("not all files can be copied: cp:");
     assertThat(path.toFile().list()).isEqualTo(exists ? new String[] {"orders"} : null);
   }
 
@@ -133,5 +134,13 @@ class HostPathExchangeTest {
     assertThatThrownBy(() -> RestorablePath.resolve(link, List.of(), NO_MOUNTS))
         .hasMessage("/etc belongs to the operating system");
     assertThatThrownBy(() -> RestorablePath.resolve(path, List.of(), withDisk)).hasMessageContaining("is mounted within it");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"REPLACING, REPLACING", "DONE, SWAPPED", "ABORTED, ABORTED"})
+  void runThatThePreviousReleaseHasBegunKeepsItsPhase(String stored, Phase phase) throws IOException {
+    Files.writeString(spare.resolve("swarmd-restore-run"), stored + "\n");
+
+    assertThat(exchange.state().phase()).isEqualTo(phase);
   }
 }

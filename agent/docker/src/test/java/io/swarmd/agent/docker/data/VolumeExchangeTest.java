@@ -3,6 +3,7 @@ package io.swarmd.agent.docker.data;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.swarmd.agent.docker.data.SwapJournal.Phase;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,20 +34,19 @@ class VolumeExchangeTest {
 
   @Test
   void journalChangesWithTheFilesAndOutlivesAnUndo() throws IOException {
-    assertThat(exchange.hasSwapped("restore")).isFalse();
+    assertThat(exchange.state("restore").phase()).isEqualTo(Phase.NEW);
     exchange.exchange();
     assertContents("backup", "current");
-    exchange.prepare("cancelled undo");
-    exchange.abort("cancelled undo");
+    exchange.prepare("cancelled");
+    exchange.abort("cancelled", "was\ncancelled");
 
     exchange.prepare("undo");
     exchange.exchange();
 
     assertContents("current", "backup");
-    assertThat(exchange.hasSwapped("restore")).isTrue();
-    assertThat(exchange.hasSwapped("undo")).isTrue();
-    assertThat(exchange.hasSwapped("cancelled undo")).isFalse();
-    assertThat(exchange.isAborted("cancelled undo")).isTrue();
+    assertThat(exchange.state("restore").phase()).isEqualTo(Phase.SWAPPED);
+    assertThat(exchange.state("undo").phase()).isEqualTo(Phase.SWAPPED);
+    assertThat(exchange.state("cancelled")).isEqualTo(new SwapJournal.Entry("cancelled", Phase.ABORTED, "was cancelled"));
   }
 
   @ParameterizedTest
@@ -64,7 +64,7 @@ class VolumeExchangeTest {
     assertThat(exchange.finishRenames()).isFalse();
 
     assertContents("backup", "current");
-    assertThat(exchange.hasSwapped("restore")).isTrue();
+    assertThat(exchange.state("restore").phase()).isEqualTo(Phase.SWAPPED);
   }
 
   @Test
