@@ -46,7 +46,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 class StackDeployTest extends StackCommandsOnManager {
 
-  private static final List<String> READS = List.of("ListServices", "ListNetworks", "ListNodes", "GetRights", "Identify");
+  private static final List<String> READS =
+      List.of("ListServices", "ListNetworks", "ListNodes", "ListLocalVolumes", "GetRights", "Identify");
 
   @Test
   void reportsAllRejectionsBeforeCreatingAnything() throws IOException {

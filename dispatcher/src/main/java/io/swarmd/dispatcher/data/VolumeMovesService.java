@@ -71,7 +71,7 @@ public final class VolumeMovesService extends VolumeMovesGrpc.VolumeMovesImplBas
     Home home = Homes.named(request.getHome(), view)
         .filter(found -> found.movesTo().equals(callerId) && !found.moveId().isEmpty())
         .filter(found -> found.moveId().equals(request.getMoveId()))
-        .orElseThrow(() -> Status.PERMISSION_DENIED.withDescription("no such move to this node").asRuntimeException());
+        .orElseThrow(() -> rejection("no such move to this node"));
     Node source = view.get(Table.NODE, home.nodeId())
         .orElseThrow(() -> rejection("node " + home.nodeName() + ", which has it, was removed"));
     String name = NodeName.of(source);

@@ -45,9 +45,9 @@ class VolumeMovesServiceTest {
   @Test
   void onlyTheTargetOfTheCurrentMoveGetsTheData() {
     assertThat(sent().getName()).isEqualTo("data");
-    assertThatThrownBy(() -> VolumeMovesService.callFor(READ, "third", with(MOVING))).hasMessageContaining("PERMISSION_DENIED");
+    assertThatThrownBy(() -> VolumeMovesService.callFor(READ, "third", with(MOVING))).hasMessageContaining("no such move");
     for (Home other : List.of(MOVING.on(OLD), MOVING.movingTo("new"), MOVING.copiedBy("move-2"))) {
-      assertThatThrownBy(() -> VolumeMovesService.callFor(READ, "new", with(other))).hasMessageContaining("PERMISSION_DENIED");
+      assertThatThrownBy(() -> VolumeMovesService.callFor(READ, "new", with(other))).hasMessageContaining("no such move");
     }
     assertThatThrownBy(() -> VolumeMovesService.callFor(READ, "new", with(MOVING).with(node("old", NodeStatus.State.DOWN))))
         .hasMessageContaining("host-old, which has it, is down");
