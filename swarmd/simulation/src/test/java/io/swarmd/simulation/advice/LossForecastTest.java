@@ -8,6 +8,7 @@ import io.swarmd.api.v1.LossEffect.Code;
 import io.swarmd.controlapi.data.LocalVolumesService;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.service.ServiceMode;
 import io.swarmd.simulation.cluster.Cluster;
@@ -127,8 +128,8 @@ class LossForecastTest {
     assertThat(effects.stream().noneMatch(effect -> effect.getCode() == Code.QUORUM_LOST)).as(context)
         .isEqualTo(cluster.leader().flatMap(SimulatedManager::store).flatMap(store -> store.view().get(Table.NODE, lost.nodeId()))
             .filter(NodeFitness::down).isPresent());
-    assertThat(names(effects, Set.of(Code.DATA_WITHOUT_BACKUP))).as(context).containsExactlyInAnyOrderElementsOf(
-        lost.machine().data().all().keySet().stream().filter(volume -> volume.endsWith("_data")).toList());
+    assertThat(names(effects, Set.of(Code.DATA_WITHOUT_BACKUP))).as(context).map(VolumeNames::local)
+        .containsExactlyInAnyOrderElementsOf(lost.machine().data().all().keySet());
     before.forEach((name, count) -> {
       long left = after.getOrDefault(name, 0L);
       boolean isGlobal = ServiceMode.of(view.byName(Table.SERVICE, name).iterator().next()).everyNode();
