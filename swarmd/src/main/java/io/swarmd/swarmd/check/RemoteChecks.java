@@ -54,9 +54,8 @@ final class RemoteChecks {
     List<Finding> found = new ArrayList<>();
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(host, manager.port()), CONNECT_MILLIS);
-      found.add(certificate(socket).map(shown -> validity(manager, shown.getNotBefore().toInstant(),
-          shown.getNotAfter().toInstant(), Instant.now())).orElseGet(() -> Finding.fail("manager",
-              manager + " responds, but not with TLS", "name the port that 'swarmctl cluster join-token worker' prints")));
+      socket.setSoTimeout(4 * CONNECT_MILLIS);
+      found.add(handshake(manager, socket));
       path(host, socket.getLocalAddress()).ifPresent(found::add);
     } catch (IOException unreached) {
       if (movedTo.isPresent()) {
@@ -80,8 +79,20 @@ final class RemoteChecks {
             + " is valid from " + from + " to " + until, "set the clocks of both machines");
   }
 
+  static Finding handshake(HostAndPort manager, Socket socket) {
+    String otherPort = "name the port that 'swarmctl cluster join-token worker' prints";
+    try {
+      return certificate(socket)
+          .map(shown -> validity(manager, shown.getNotBefore().toInstant(), shown.getNotAfter().toInstant(), Instant.now()))
+          .orElseGet(() -> Finding.fail("manager", manager + " responds, but not with TLS", otherPort));
+    } catch (SocketTimeoutException silent) {
+      return Finding.fail("manager", manager + " accepts connections, but did not respond in time",
+          "try again when that machine is less busy, or " + otherPort);
+    }
+  }
+
   /** Reads the server's certificate and then rejects it, so nothing is sent to an unverified server. */
-  private static Optional<X509Certificate> certificate(Socket socket) {
+  private static Optional<X509Certificate> certificate(Socket socket) throws SocketTimeoutException {
     List<X509Certificate> shown = new ArrayList<>();
     X509TrustManager reader = new X509TrustManager() {
       @Override
@@ -104,9 +115,10 @@ final class RemoteChecks {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(null, new TrustManager[] {reader}, null);
-      socket.setSoTimeout(4 * CONNECT_MILLIS);
       ((SSLSocket) context.getSocketFactory().createSocket(socket, host.getHostAddress(), socket.getPort(), false))
           .startHandshake();
+    } catch (SocketTimeoutException silent) {
+      throw silent;
     } catch (IOException | GeneralSecurityException refused) {
       // Expected, once the certificate is read.
     }

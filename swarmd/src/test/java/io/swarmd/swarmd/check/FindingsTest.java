@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarmd.identity.transport.HostAndPort;
 import io.swarmd.swarmd.check.Finding.Level;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -88,5 +92,15 @@ class FindingsTest {
   @CsvSource({"ext4, 100, 1, FAIL", "ext4, 1000, 1, WARN", "tmpfs, 9000, 0, WARN", "ext4, 9000, 150, WARN", "ext4, 9000, 5, OK"})
   void checksDiskSpacePersistenceAndSpeed(String type, long freeMib, long millis, Level level) {
     assertThat(LocalChecks.disk(Path.of("/state"), type, freeMib << 20, Duration.ofMillis(millis)).level()).isEqualTo(level);
+  }
+
+  @Test
+  void silentManagerIsNotTakenForAnotherProgram() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        Socket socket = new Socket(silent.getInetAddress(), silent.getLocalPort())) {
+      socket.setSoTimeout(1);
+
+      assertThat(RemoteChecks.handshake(new HostAndPort("m1", 2377), socket).fix()).startsWith("try again");
+    }
   }
 }
