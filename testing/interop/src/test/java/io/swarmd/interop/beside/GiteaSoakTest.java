@@ -143,8 +143,8 @@ class GiteaSoakTest {
   }
 
   private Output api(String path, String... options) {
-    List<String> command = new ArrayList<>(
-        List.of("curl", "-sS", "--fail-with-body", "-m", "30", "-u", "owner:long-enough", "http://127.0.0.1:3000/api/v1/" + path));
+    List<String> command = new ArrayList<>(List.of("curl", "-sS", "--fail-with-body", "-m", "30", "-u", "owner:long-enough",
+        "http://127.0.0.1:3000/api/v1/" + path));
     command.addAll(List.of(options));
     return manager.machine().run(command.toArray(String[]::new));
   }
