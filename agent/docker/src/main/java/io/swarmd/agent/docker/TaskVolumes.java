@@ -1,7 +1,6 @@
 package io.swarmd.agent.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.swarmd.agent.docker.data.SentFiles;
 import io.swarmd.agent.docker.engine.EngineRefusal;
 import io.swarmd.agent.docker.request.TaskContainer;
 import io.swarmd.agent.docker.request.TaskFile;
@@ -47,7 +46,7 @@ record TaskVolumes(TaskContainer wanted, PayloadTemplates payloads, DockerExecut
     }
     String name = VolumeNames.mounted(mount, wanted.task().getServiceAnnotations(), wanted.task().getSlot()).orElseThrow();
     // Two services may share it, and start at once.
-    synchronized (SentFiles.class) {
+    synchronized (TaskVolumes.class) {
       if (mount.getType() == Mount.Type.VOLUME) {
         JsonNode volume = inspectVolume(name);
         if (!volume.path("Driver").asText().equals("local") || volume.path("Options").has("device")) {
