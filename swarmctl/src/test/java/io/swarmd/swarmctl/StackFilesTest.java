@@ -29,6 +29,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -339,30 +340,74 @@ class StackFilesTest {
     assertThat(container(deploy(both)).getMountsList()).extracting(Mount::getSource).containsExactly(directory + "/www");
   }
 
-  @Test
-  void readerOfADirectoryAboveDataStaysWithTheData() throws IOException {
-    write("www/uploads/a", "rw-r--r--", "a");
+  /** Lets web run with binds below /srv/shop, as after a deploy from there. */
+  private void runsInPlace(String... mounts) throws IOException {
     ServiceSpec.Builder running = deploy("web: {image: nginx}").toBuilder();
-    ContainerSpec.Builder mounts = running.getTaskBuilder().getContainerBuilder();
-    mounts.addMountsBuilder().setSource("/srv/shop/www").setTarget("/www").setReadonly(true);
-    mounts.addMountsBuilder().setSource("/srv/shop/www/uploads").setTarget("/uploads");
+    for (String mount : mounts) {
+      String[] parts = mount.split(":", -1);
+      running.getTaskBuilder().getContainerBuilder().addMountsBuilder().setSource("/srv/shop/" + parts[0]).setTarget(parts[1])
+          .setReadonly(parts.length > 2);
+    }
     line.control.services.clear();
     keep(running.build());
+    line.control.changes.clear();
+  }
 
-    assertThat(container(deploy(web("./www:/www:ro", "./www/uploads:/uploads"), FROM_A_LAPTOP)).getMountsList())
-        .extracting(Mount::getSource).containsExactly("/srv/shop/www", "/srv/shop/www/uploads");
-    assertThat(line.err).contains("changes to ./www are not sent");
+  private Set<String> sentPaths() {
+    return FileMerge.files(PackedFiles.unpack(sentConfigs().getFirst().getData())).keySet();
   }
 
   @Test
-  void localDataThatCannotBeSentDoesNotBlockLaterDeploys() throws IOException {
+  void readerOfADirectoryAboveDataStaysWithTheDataAndGetsTheOtherFiles() throws IOException {
+    write("www/index", "rw-r--r--", "hello");
+    Files.delete(write("www/uploads/a", "rw-r--r--", "a"));
+    runsInPlace("www:/www:ro", "www/uploads:/uploads");
+
+    ContainerSpec web = container(deploy(web("./www:/www:ro", "./www/uploads:/uploads"), FROM_A_LAPTOP));
+    assertThat(web.getMountsList()).extracting(Mount::getSource).containsExactly("/srv/shop/www", "/srv/shop/www/uploads");
+    assertThat(web.getConfigsList()).extracting(config -> config.getFile().getName()).containsExactly("/www");
+    assertThat(sentPaths()).containsExactly("index");
+  }
+
+  @Test
+  void writableFileThatIsUsedInPlaceGetsItsChanges() throws IOException {
+    write("app.conf", "rw-r--r--", "2");
+    runsInPlace("app.conf:/app.conf");
+
+    assertThat(container(deploy(web("./app.conf:/app.conf"), FROM_A_LAPTOP)).getMountsList()).extracting(Mount::getSource)
+        .containsExactly("/srv/shop/app.conf");
+    assertThat(sentPaths()).containsExactly(FileMerge.ITSELF);
+  }
+
+  @Test
+  void filesBesideADatabaseAreSentWithoutIt() throws IOException {
+    write("app/app.conf", "rw-r--r--", "2");
+    writeNoise("app/pg/base", 1100 << 10);
+    runsInPlace("app:/app");
+
+    deploy(web("./app:/app") + "\ndb: {image: postgres, volumes: ['./app/pg:/var/lib/postgresql/data']}", FROM_A_LAPTOP);
+    assertThat(sentPaths()).containsExactly("app.conf");
+  }
+
+  @Test
+  void readOnlyDirectoryThatCannotBeSentIsRejectedWhateverItWasBefore() throws IOException {
+    writeNoise("site/photo", 1100 << 10);
+    runsInPlace("site:/site:ro");
+
+    assertRejected("cannot send ./site with the stack: it has 1100 KiB packed, and the limit is 1000 KiB; put it into the image, "
+        + "or mount a volume", web("./site:/site:ro"), FROM_A_LAPTOP);
+  }
+
+  @Test
+  void changesThatCannotBeSentFailTheDeploy() throws IOException {
     write("data/a", "rw-r--r--", "a");
     ServiceSpec first = deploy(web("./data:/data"), FROM_A_LAPTOP);
-    line.control.services.clear();
-    keep(first);
+    line.control.changes.clear();
     writeNoise("data/noise", 1100 << 10);
 
-    assertThat(container(deploy(web("./data:/data"), FROM_A_LAPTOP))).isEqualTo(container(first));
-    assertThat(line.err).contains("does not receive changes to ./data: it has 1100 KiB packed");
+    assertRejected("cannot send changes to ./data: it has 1100 KiB packed, and the limit is 1000 KiB; to leave the node's files "
+        + "as they are, deploy from a checkout without it", web("./data:/data"), FROM_A_LAPTOP);
+    Files.move(directory.resolve("data"), directory.resolve("local"));
+    assertThat(deploy(web("./data:/data"), FROM_A_LAPTOP)).isEqualTo(first);
   }
 }

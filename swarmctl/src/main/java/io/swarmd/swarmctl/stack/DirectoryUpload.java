@@ -33,7 +33,7 @@ record DirectoryUpload(String path, Upload upload, UploadListing listing, Map<Fi
 
   /** @param relative its path below the project's directory */
   static DirectoryUpload read(String stack, String relative, Path directory) throws UnsendableException {
-    FileTreeReader.Tree tree = FileTreeReader.read(directory, FileTreeReader.Form.LISTING, false);
+    FileTreeReader.Tree tree = FileTreeReader.read(directory, FileTreeReader.Form.LISTING);
     UploadListing listing = new UploadListing(tree.file());
     tree.requireNoLinkOut();
     if (listing.packed().size() > UploadListing.MAX_PACKED_BYTES) {

@@ -18,6 +18,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads a file or directory with its modes. It stops at its limits, so that a directory of any size is judged quickly. */
@@ -61,6 +63,8 @@ final class FileTreeReader {
   private final Path root;
   private final Form form;
   private final boolean keepsOwners;
+  /** Relative to the root. */
+  private final Set<Path> omitted;
   private final Map<FileBlob, Path> sources = new HashMap<>();
   private final List<Path> linksOut = new ArrayList<>();
   private boolean isPrivate;
@@ -68,16 +72,30 @@ final class FileTreeReader {
   private int files;
   private long bytes;
 
-  private FileTreeReader(Path root, Form form, boolean keepsOwners) {
+  private FileTreeReader(Path root, Form form, boolean keepsOwners, Set<Path> omitted) {
     this.root = root;
     this.form = form;
     this.keepsOwners = keepsOwners;
+    this.omitted = omitted;
   }
 
-  /** @param keepsOwners for files that tasks write. Otherwise world-readable files belong to root, on whichever machine. */
-  static Tree read(Path source, Form form, boolean keepsOwners) throws UnsendableException {
+  /** World-readable files belong to root, on whichever machine. */
+  static Tree read(Path source, Form form) throws UnsendableException {
+    return read(source, form, false, Set.of());
+  }
+
+  /**
+   * For files that tasks write.
+   *
+   * @param omitted files that are left out, and directories that count as empty
+   */
+  static Tree withOwners(Path source, Set<Path> omitted) throws UnsendableException {
+    return read(source, Form.PACKED, true, omitted.stream().map(source::relativize).collect(Collectors.toSet()));
+  }
+
+  private static Tree read(Path source, Form form, boolean keepsOwners, Set<Path> omitted) throws UnsendableException {
     try {
-      FileTreeReader reader = new FileTreeReader(source.toRealPath(), form, keepsOwners);
+      FileTreeReader reader = new FileTreeReader(source.toRealPath(), form, keepsOwners, omitted);
       PackedFile file = reader.read(reader.root, 0).build();
       return new Tree(file, Map.copyOf(reader.sources), reader.isPrivate, List.copyOf(reader.linksOut));
     } catch (IOException unreadable) {
@@ -99,7 +117,7 @@ final class FileTreeReader {
       return file.setLink(PackedFiles.escaped(link));
     }
     if (found.isDirectory()) {
-      file.setFolder(directory(path, depth));
+      file.setFolder(isOmitted(path) ? PackedFolder.getDefaultInstance() : directory(path, depth));
     } else if (!found.isRegularFile()) {
       throw new UnsendableException((depth == 0 ? "is" : "has " + root.relativize(path) + ", which is")
           + " a socket, pipe or device", Cause.NOT_PLAIN_FILES);
@@ -107,6 +125,10 @@ final class FileTreeReader {
       readContent(path, found.size(), file);
     }
     return withOwner(file, path);
+  }
+
+  private boolean isOmitted(Path path) {
+    return !omitted.isEmpty() && omitted.contains(root.relativize(path));
   }
 
   private UnsendableException tooMany() {
@@ -136,7 +158,9 @@ final class FileTreeReader {
     PackedFolder.Builder directory = PackedFolder.newBuilder();
     try (Stream<Path> listed = Files.list(path)) {
       for (Path inner : listed.limit(form.maxEntries).sorted().toList()) {
-        directory.addFiles(read(inner, depth + 1).setName(PackedFiles.escaped(inner.getFileName())));
+        if (!isOmitted(inner) || Files.isDirectory(inner, LinkOption.NOFOLLOW_LINKS)) {
+          directory.addFiles(read(inner, depth + 1).setName(PackedFiles.escaped(inner.getFileName())));
+        }
       }
     }
     return directory.build();

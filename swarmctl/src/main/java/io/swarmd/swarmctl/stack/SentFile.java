@@ -27,18 +27,30 @@ record SentFile(PackedFile file, ByteString data, boolean isPrivate, boolean isP
   }
 
   /**
-   * Reads a file or a directory.
+   * Reads a file or a directory that tasks only read.
    *
-   * @param keepsOwners for files that tasks write
    * @param secrets files that are private regardless of mode
    */
-  static SentFile read(Path source, boolean keepsOwners, Set<Path> secrets) throws UnsendableException {
-    FileTreeReader.Tree tree = FileTreeReader.read(source, FileTreeReader.Form.PACKED, keepsOwners);
+  static SentFile read(Path source, Set<Path> secrets) throws UnsendableException {
+    return of(source, FileTreeReader.read(source, FileTreeReader.Form.PACKED), secrets, true);
+  }
+
+  /**
+   * Reads a file or a directory that a node merges into its own.
+   *
+   * @param omitted paths within it whose content is not read
+   */
+  static SentFile toMerge(Path source, Set<Path> omitted, Set<Path> secrets) throws UnsendableException {
+    return of(source, FileTreeReader.withOwners(source, omitted), secrets, false);
+  }
+
+  private static SentFile of(Path source, FileTreeReader.Tree tree, Set<Path> secrets, boolean mayBePlain)
+      throws UnsendableException {
     PackedFile file = tree.file();
     boolean isPrivate = tree.isPrivate() || secrets.stream().anyMatch(secret -> secret.startsWith(source));
     int bound = isPrivate ? SECRET_BOUND : CONFIG_BOUND;
     // Stock Engines take a plain file, too.
-    boolean isPlain = !file.getContent().isEmpty() && file.getContent().size() < bound;
+    boolean isPlain = mayBePlain && !file.getContent().isEmpty() && file.getContent().size() < bound;
     ByteString data = isPlain ? file.getContent() : PackedFiles.pack(file);
     if (data.size() >= bound) {
       throw new UnsendableException("has " + (data.size() >> 10) + " KiB packed, and the limit is " + (bound >> 10) + " KiB"

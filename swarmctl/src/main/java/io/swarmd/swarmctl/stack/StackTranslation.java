@@ -81,7 +81,7 @@ final class StackTranslation {
     binds.translate();
     warnings.addAll(binds.warnings);
     dataDirectories.putAll(binds.dataDirectories);
-    uploads.addAll(binds.uploads.values());
+    uploads.addAll(binds.uploads());
   }
 
   /** The large directories that the services mount. */
@@ -97,7 +97,7 @@ final class StackTranslation {
     project.inactiveServices().forEach(key -> apply.addNotPruned(ServiceTranslation.name(project, key)));
     for (ServiceSpec spec : wanted.services.values()) {
       apply.addServicesBuilder().setSpec(spec).setCountSource(wanted.countSource(spec));
-      spec.getTask().getContainer().getMountsList().stream().filter(mount -> ProjectBinds.isInProject(project, mount))
+      spec.getTask().getContainer().getMountsList().stream().filter(mount -> ProjectBind.isInProject(project, mount))
           .forEach(mount -> request.addProjectPaths(mount.getSource()));
     }
     return request;

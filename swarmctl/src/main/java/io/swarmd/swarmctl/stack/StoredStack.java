@@ -47,7 +47,7 @@ final class StoredStack {
   StoredStack(Invocation in, Project project, StackSpecs wanted) {
     this.in = in;
     boolean mountsPaths = wanted.services.values().stream().flatMap(spec -> VolumeWriter.mounts(spec).stream())
-        .anyMatch(mount -> ProjectBinds.isInProject(project, mount));
+        .anyMatch(mount -> ProjectBind.isInProject(project, mount));
     managers = CurrentManagers.query(in);
     Pending<List<Network>> allNetworks =
         Pending.start(() -> in.control().listNetworks(ListNetworksRequest.getDefaultInstance()).getNetworksList());

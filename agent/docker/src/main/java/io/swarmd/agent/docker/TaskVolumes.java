@@ -41,7 +41,7 @@ record TaskVolumes(TaskContainer wanted, PayloadTemplates payloads, DockerExecut
   }
 
   private void send(PackedFile packed, Mount mount) throws IOException {
-    if (!packed.hasFolder()) {
+    if (!packed.hasFolder() && mount.getType() == Mount.Type.VOLUME) {
       throw new IllegalArgumentException("the volume at " + mount.getTarget() + " cannot be filled with a single file");
     }
     String name = VolumeNames.mounted(mount, wanted.task().getServiceAnnotations(), wanted.task().getSlot()).orElseThrow();

@@ -19,6 +19,9 @@ public enum FileMerge {
   /** Both the user and the node have changed it. */
   CONFLICT;
 
+  /** The path of a file that is mounted by itself. */
+  public static final String ITSELF = ".";
+
   /** Takes digests, of which an empty one stands for no file. */
   public static FileMerge of(String wanted, String lastSent, String onNode) {
     if (wanted.equals(lastSent) || wanted.equals(onNode)) {
@@ -30,6 +33,9 @@ public enum FileMerge {
   /** The files and links within a directory, by their paths as {@link PackedFiles#escaped} writes them. */
   public static SortedMap<String, PackedFile> files(PackedFile directory) {
     SortedMap<String, PackedFile> files = new TreeMap<>();
+    if (directory.hasContent()) {
+      files.put(ITSELF, directory);
+    }
     for (PackedFile inner : directory.getFolder().getFilesList()) {
       if (inner.hasFolder()) {
         files(inner).forEach((path, file) -> files.put(inner.getName() + "/" + path, file));

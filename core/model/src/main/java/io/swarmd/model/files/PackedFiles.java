@@ -47,11 +47,11 @@ public final class PackedFiles {
     return CommaSeparated.parse(service.getLabelsOrDefault(LABEL, ""));
   }
 
-  /** The volume or writable directory at the target of a packed config or secret, which gets its files. */
+  /** The volume or host path at the target of a packed config or secret, which gets its files. */
   public static Optional<Mount> filledMount(String target, Annotations service, TaskSpec task) {
     return !targets(service).contains(target) ? Optional.empty() : task.getContainer().getMountsList().stream()
         .filter(mount -> mount.getTarget().equals(target) && !mount.getSource().isEmpty())
-        .filter(mount -> mount.getType() == Mount.Type.VOLUME || (mount.getType() == Mount.Type.BIND && !mount.getReadonly()))
+        .filter(mount -> mount.getType() == Mount.Type.VOLUME || mount.getType() == Mount.Type.BIND)
         .findFirst();
   }
 

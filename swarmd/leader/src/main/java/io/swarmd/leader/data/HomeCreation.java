@@ -165,7 +165,7 @@ final class HomeCreation extends Reconciler<String> {
       return;
     }
     Optional<Map<String, NodeVolumes>> responses =
-        search.question().isEmpty() ? Optional.of(Map.of()) : ask(name, search.question().get(), view, now);
+        search.question().map(question -> ask(name, question, view, now)).orElse(Optional.of(Map.of()));
     if (responses.isPresent()) {
       end(name);
       search.decide(responses.get()).forEach(homes -> write(name, creating(homes, service.get(), view)));

@@ -103,7 +103,7 @@ public class Cluster implements Managers {
       String place = SimulatedManager.place(i);
       managers.add(new SimulatedManager(
           environment, group, i, members, (node, call) -> callDriver(place, node, call), acme, images,
-          () -> backups.from(place), volumeCalls.from(place), observer));
+          () -> backups.from(place), volumeCalls, observer));
     }
   }
 

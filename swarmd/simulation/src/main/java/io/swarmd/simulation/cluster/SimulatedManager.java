@@ -18,7 +18,6 @@ import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.data.HomeRecords;
 import io.swarmd.controlapi.data.VolumeHomesService;
-import io.swarmd.controlapi.data.VolumeNodes;
 import io.swarmd.dispatcher.Dispatcher;
 import io.swarmd.dispatcher.network.NetworkFeed;
 import io.swarmd.dispatcher.network.NetworkLimits;
@@ -67,7 +66,7 @@ public final class SimulatedManager {
   private final HostAuthorities hosts;
   private final SimulatedImages images;
   private final Supplier<BackupKeepers> keepers;
-  private final VolumeNodes volumeNodes;
+  private final VolumeCalls volumeCalls;
   private final Observer observer;
   private Duration clockShift = Duration.ZERO;
   private TaskProbes probes = TaskProbes.NONE;
@@ -83,7 +82,7 @@ public final class SimulatedManager {
 
   SimulatedManager(SimulatedEnvironment machine, SimulatedGroup group, int member, ManagerGroup members,
       DriverControllers drivers, HostAuthorities hosts, SimulatedImages images, Supplier<BackupKeepers> keepers,
-      VolumeNodes volumeNodes, Observer observer) {
+      VolumeCalls volumeCalls, Observer observer) {
     this.machine = machine;
     this.group = group;
     this.member = member;
@@ -92,7 +91,7 @@ public final class SimulatedManager {
     this.hosts = hosts;
     this.images = images;
     this.keepers = keepers;
-    this.volumeNodes = volumeNodes;
+    this.volumeCalls = volumeCalls;
     this.observer = observer;
   }
 
@@ -121,12 +120,11 @@ public final class SimulatedManager {
     LocalStore store = LocalStore.start(process, group.log(member), Metrics.NONE);
     UsageTracker usage = new UsageTracker(process, store);
     Store api = observer.storeOf("control-api", store);
-    // The plan of homes blocks until nodes respond, which one thread cannot simulate. So it sees no volumes on them.
     StacksFeature stacks = new StacksFeature(api, new DeployActivity(), ImageLookup.NONE,
         (task, requests) -> probes.probe(task, requests), new ProxyCounts(usage),
-        (_, _) -> CompletableFuture.completedFuture(Map.of()), (_, _) -> List.of(), (_, _, _) -> { });
+        volumeCalls.withoutDelay(), (_, _) -> List.of(), (_, _, _) -> { });
     Leadership leadership = new Leadership(process, store, members, place(),
-        drivers, hosts, images, keepers.get(), volumes, volumeNodes, usage, stacks, observer);
+        drivers, hosts, images, keepers.get(), volumes, volumeCalls.from(place()), usage, stacks, observer);
     ControlService control = new ControlService(process, api, members, Runnable::run);
     NetworkFeed networks = new NetworkFeed(process, store, NetworkLimits.standard());
     Optional<SwarmHistory> history = historyStorage.map(storage ->

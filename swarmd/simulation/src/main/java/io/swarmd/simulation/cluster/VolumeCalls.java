@@ -49,6 +49,12 @@ final class VolumeCalls {
     });
   }
 
+  /** For callers that block until nodes respond, which one thread cannot simulate. */
+  VolumeNodes withoutDelay() {
+    return (nodeIds, call) -> NodeRpc.callEach(nodeIds, nodeId ->
+        CompletableFuture.completedFuture(machine(nodeId).map(machine -> machine.listVolumes(call)).orElse(NO_RESPONSE)));
+  }
+
   /** Reads what moves to a node. Any manager adds the claim, so it may be outdated. */
   CompletableFuture<SlotData.Contents> read(String nodeId, IncomingMove move) {
     ReadVolumeRequest request = ReadVolumeRequest.newBuilder().setHome(move.getHome()).setMoveId(move.getMoveId()).build();

@@ -149,8 +149,8 @@ public final class SlotData implements VolumeStamps {
       if (call.getAdoptGeneration() > 0) {
         guard.adopt(name, call.getAdoptGeneration());
       }
-      guard.find(name).ifPresent(copy ->
-          response.addVolumes(copy.toBuilder().setInUse(inUse.test(name)).setEmpty(writes.get(name) == 0)));
+      guard.find(name).ifPresent(copy -> response.addVolumes(
+          copy.toBuilder().setDriver("local").setInUse(inUse.test(name)).setEmpty(writes.get(name) == 0)));
     }
     call.getPathsList().forEach(name -> response.addPathsBuilder().setName(name)
         .setState(writes.getOrDefault(name, 0L) > 0 ? HostPath.State.CONTENT : HostPath.State.EMPTY));

@@ -27,6 +27,7 @@ import io.swarmd.simulation.observe.Observer;
 import io.swarmd.simulation.storage.SimulatedVolumeBackups;
 import io.swarmd.store.Table;
 import io.swarmd.store.data.Homes;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -51,11 +52,14 @@ final class DataTable implements Observer {
     NAMED_VOLUME, VOLUME_OF_EACH_SLOT, DIRECTORY, IMAGE_VOLUME, ANONYMOUS_MOUNT, STICKY_REPLICAS, STICKY_MOVE
   }
 
-  /** What differs between the clients once their requests arrive. */
   enum Client {
     DOCKER_SERVICE, DOCKER_STACK,
     /** Names anonymous volumes, and creates the homes first. */
     SWARMCTL,
+    /** Begins as that one, and continues on a manager from a new directory each time. */
+    OTHER_CHECKOUT,
+    /** Deploys from a new directory each time. */
+    LAPTOP,
     /** Has left running tasks without homes. */
     RELEASE_0_7
   }
@@ -70,6 +74,7 @@ final class DataTable implements Observer {
   private final SimulatedEnvironment environment;
   private final DataSwarm swarm;
   private final Commands commands;
+  private final Checkouts checkouts;
   private final SimulatedVolumeBackups backups;
   private final Violations violations = new Violations();
   /** By slot. */
@@ -78,12 +83,13 @@ final class DataTable implements Observer {
   private long writes;
   private int version;
 
-  DataTable(long seed, Kind kind, Client client) {
+  DataTable(long seed, Kind kind, Client client, Path directory) {
     this.kind = kind;
     this.client = client;
     this.environment = new SimulatedEnvironment(seed);
     this.swarm = new DataSwarm(environment, this);
     this.commands = new Commands(swarm, Set.of());
+    this.checkouts = new Checkouts(environment, swarm, directory, client == Client.OTHER_CHECKOUT);
     this.backups = new SimulatedVolumeBackups(environment, new MachineVolumes(swarm::node), Duration.ofSeconds(2));
     swarm.cluster().managers().forEach(manager -> manager.setBackupNodes(backups));
     DataSwarm.NODES.forEach(node -> swarm.disk(node).setImageVolumes(_ -> Optional.of(PATH)));
@@ -117,6 +123,38 @@ final class DataTable implements Observer {
   }
 
   private void deploy() {
+    if (client == Client.LAPTOP || (client == Client.OTHER_CHECKOUT && version > 0)) {
+      checkouts.deploy(composeFile());
+    } else {
+      sendSpec(client == Client.SWARMCTL || client == Client.OTHER_CHECKOUT);
+    }
+  }
+
+  private String composeFile() {
+    String mount = switch (kind) {
+      case NAMED_VOLUME, VOLUME_OF_EACH_SLOT, STICKY_REPLICAS, STICKY_MOVE -> "data:" + PATH;
+      case DIRECTORY -> "./data:" + PATH;
+      case ANONYMOUS_MOUNT -> PATH;
+      case IMAGE_VOLUME -> "";
+    };
+    String labels = switch (kind) {
+      case STICKY_REPLICAS -> Sticky.LABEL + "=true";
+      case STICKY_MOVE -> Sticky.LABEL + "=move";
+      default -> "";
+    };
+    String suffix = kind == Kind.VOLUME_OF_EACH_SLOT ? "-" + VolumeNames.SLOT_TEMPLATE : "";
+    return """
+        services:
+          db:
+            image: registry.example/postgres:17
+            environment: [VERSION=%d]
+            volumes: [%s]
+            deploy: {replicas: %d, labels: [%s]}
+        volumes: {data: {name: 'shop_data%s'}}
+        """.formatted(++version, mount, replicas(), labels, suffix);
+  }
+
+  private void sendSpec(boolean bySwarmctl) {
     ServiceSpec.Builder spec = ServiceSpec.newBuilder();
     spec.getAnnotationsBuilder().setName(NAME)
         .putAllLabels(client == Client.DOCKER_SERVICE ? Map.of() : Map.of(Stack.LABEL, "shop"));
@@ -128,14 +166,14 @@ final class DataTable implements Observer {
       case NAMED_VOLUME -> { }
       case VOLUME_OF_EACH_SLOT -> mount.setSource("shop_data-" + VolumeNames.SLOT_TEMPLATE);
       case DIRECTORY -> mount.setType(Mount.Type.BIND).setSource("/srv/shop/data");
-      case IMAGE_VOLUME, ANONYMOUS_MOUNT -> mount.setSource(client == Client.SWARMCTL ? SlotVolumes.template(NAME, PATH) : "");
+      case IMAGE_VOLUME, ANONYMOUS_MOUNT -> mount.setSource(bySwarmctl ? SlotVolumes.template(NAME, PATH) : "");
       case STICKY_REPLICAS -> spec.getAnnotationsBuilder().putLabels(Sticky.LABEL, "true");
       case STICKY_MOVE -> spec.getAnnotationsBuilder().putLabels(Sticky.LABEL, "move");
     }
-    if (kind != Kind.IMAGE_VOLUME || client == Client.SWARMCTL) {
+    if (kind != Kind.IMAGE_VOLUME || bySwarmctl) {
       container.addMounts(mount);
     }
-    if (client == Client.SWARMCTL && kind != Kind.STICKY_REPLICAS) {
+    if (bySwarmctl && kind != Kind.STICKY_REPLICAS) {
       VolumeNames.of(spec.build()).forEach(name -> commands.createHomes(List.of(name)));
     }
     commands.deploy(spec);

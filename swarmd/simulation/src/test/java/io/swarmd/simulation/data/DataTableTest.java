@@ -4,18 +4,24 @@ import io.swarmd.simulation.data.DataTable.Client;
 import io.swarmd.simulation.data.DataTable.Kind;
 import io.swarmd.simulation.data.DataTable.Operation;
 import io.swarmd.testtools.Seeds;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every kind of mount, by every client, through every operation. */
 class DataTableTest {
+
+  @TempDir private Path directory;
 
   static Stream<Arguments> rows() {
     return Stream.of(Kind.values()).flatMap(kind -> Stream.of(Client.values()).map(client -> Arguments.of(kind, client)));
@@ -25,17 +31,19 @@ class DataTableTest {
   @MethodSource("rows")
   @Tag("longer")
   void taskSeesItsLastWriteOrWaits(Kind kind, Client client) {
-    run(new DataTable(1, kind, client), List.of(Operation.values()));
+    run(new DataTable(1, kind, client, directory), List.of(Operation.values()));
   }
 
   @Test
   @Tag("longer")
   @Tag(Seeds.TAG)
-  void soItDoesInRandomSequences() {
+  void soItDoesInRandomSequences() throws IOException {
     for (long seed : Seeds.first(20)) {
       Random random = new Random(seed);
       Supplier<Operation> any = () -> any(Operation.values(), random);
-      run(new DataTable(seed, any(Kind.values(), random), any(Client.values(), random)), Stream.generate(any).limit(8).toList());
+      DataTable table = new DataTable(seed, any(Kind.values(), random), any(Client.values(), random),
+          Files.createDirectory(directory.resolve("seed-" + seed)));
+      run(table, Stream.generate(any).limit(8).toList());
     }
   }
 

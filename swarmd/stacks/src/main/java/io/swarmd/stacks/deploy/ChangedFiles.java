@@ -104,10 +104,13 @@ record ChangedFiles(VolumeNodes nodes, StoreView before, StoreView after) {
     if (conflicts.isEmpty()) {
       return Optional.empty();
     }
-    String named = conflicts.stream().limit(MAX_NAMED).map(path -> PackedFiles.path(path).toString())
-        .collect(Collectors.joining(", "))
+    String named = conflicts.stream().limit(MAX_NAMED).map(ChangedFiles::display).collect(Collectors.joining(", "))
         + (conflicts.size() > MAX_NAMED ? " and " + (conflicts.size() - MAX_NAMED) + " more" : "");
     return Optional.of(VisibleText.message(where + " has its own version of " + named + ", which this deploy would replace. To "
         + "keep that version, remove yours or copy it over yours. To use yours, copy it there yourself"));
+  }
+
+  private static String display(String path) {
+    return path.equals(FileMerge.ITSELF) ? "the file" : PackedFiles.path(path).toString();
   }
 }

@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -26,6 +27,7 @@ import org.slf4j.LoggerFactory;
  * Brings the files that a deploy sends into a writable directory up to date, by the rules of {@link FileMerge}. It deletes
  * nothing. Calls block.
  *
+ * @param directory may also be a file that is mounted by itself
  * @param record has the digests of what was last sent
  */
 public record SentFiles(Path directory, Path record) {
@@ -33,6 +35,8 @@ public record SentFiles(Path directory, Path record) {
   private static final Logger log = LoggerFactory.getLogger(SentFiles.class);
   /** Of anything that no deploy could have sent. */
   private static final String OTHER = "other";
+  /** Recorded in place of a digest while a file may be incomplete. */
+  private static final String UNFINISHED = "unfinished";
   private static final Set<String> SERVER_FILES = Set.of("PG_VERSION", "ibdata1", "WiredTiger");
   private static final byte[] SQLITE_HEADER = "SQLite format 3".getBytes(StandardCharsets.US_ASCII);
 
@@ -63,7 +67,7 @@ public record SentFiles(Path directory, Path record) {
     for (Map.Entry<String, String> file : wanted.entrySet()) {
       FileMerge merge = merge(file.getKey(), file.getValue(), before);
       if (merge == FileMerge.WRITE) {
-        SentFileWriter.write(directory, packed, file.getKey());
+        write(packed, file.getKey());
       }
       if (merge == FileMerge.CONFLICT) {
         log.warn("{} keeps its own version of {}", directory, file.getKey());
@@ -77,12 +81,28 @@ public record SentFiles(Path directory, Path record) {
     }
   }
 
+  private void write(PackedFile packed, String path) throws IOException {
+    if (path.equals(FileMerge.ITSELF)) {
+      // After a rename, other containers that mount it would keep the old file.
+      save(Map.of(path, UNFINISHED));
+      Files.write(directory, packed.getContent().toByteArray(), StandardOpenOption.TRUNCATE_EXISTING, NOFOLLOW_LINKS);
+    } else {
+      SentFileWriter.write(directory, packed, path);
+    }
+  }
+
   private FileMerge merge(String path, String wanted, Map<String, String> sent) throws IOException {
     String lastSent = sent.getOrDefault(path, "");
     if (wanted.equals(lastSent)) {
       return FileMerge.KEEP;
     }
-    Path file = PackedFiles.path(path);
+    if (path.equals(FileMerge.ITSELF) && !Files.isRegularFile(directory, NOFOLLOW_LINKS)) {
+      return FileMerge.CONFLICT;
+    }
+    if (lastSent.equals(UNFINISHED)) {
+      return FileMerge.WRITE;
+    }
+    Path file = path.equals(FileMerge.ITSELF) ? Path.of("") : PackedFiles.path(path);
     FileMerge merge = FileMerge.of(wanted, lastSent, digest(file));
     return merge == FileMerge.WRITE && isInDatabase(file) ? FileMerge.CONFLICT : merge;
   }

@@ -101,4 +101,28 @@ class SentFilesTest {
     assertThat(Files.getPosixFilePermissions(directory.resolve("app.conf")))
         .isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
   }
+
+  @Test
+  void fileThatIsMountedByItselfChangesForAllWhoHaveItOpen() throws IOException {
+    Path mounted = Files.writeString(root.resolve("app.conf"), "first");
+    Path ofReader = Files.createLink(root.resolve("reader"), mounted);
+    SentFiles single = new SentFiles(mounted, root.resolve("own record"));
+    FileUpdate second = FileUpdate.newBuilder().putAllFiles(FileMerge.digests(file("", "2"))).build();
+    assertThat(single.conflicts(second)).as("no deploy has sent it").containsExactly(FileMerge.ITSELF);
+
+    single.update(file("", "first"));
+    assertThat(single.conflicts(second)).isEmpty();
+    single.update(file("", "2"));
+    assertThat(ofReader).hasContent("2");
+
+    Files.writeString(mounted, "by the task");
+    single.update(file("", "3"));
+    assertThat(mounted).hasContent("by the task");
+  }
+
+  @Test
+  void fileNeverReplacesADirectory() throws IOException {
+    assertThat(files.conflicts(FileUpdate.newBuilder().putAllFiles(FileMerge.digests(file("", "1"))).build()))
+        .containsExactly(FileMerge.ITSELF);
+  }
 }
