@@ -410,4 +410,34 @@ class StackFilesTest {
     Files.move(directory.resolve("data"), directory.resolve("local"));
     assertThat(deploy(web("./data:/data"), FROM_A_LAPTOP)).isEqualTo(first);
   }
+
+  @Test
+  void directoryThatOnlyAnInactiveServiceWritesGetsItsChanges() throws IOException {
+    write("www/index", "rw-r--r--", "hello");
+    runsInPlace("www:/www:ro");
+
+    deploy(web("./www:/www:ro") + "\ncertbot: {image: certbot, profiles: [tools], volumes: ['./www:/www']}", FROM_A_LAPTOP);
+    assertThat(sentPaths()).containsExactly("index");
+  }
+
+  @Test
+  void deployInPlaceKeepsWhatAnotherHasSent() throws IOException {
+    write("conf/a", "rw-r--r--", "a");
+    deploy(web("./conf:/conf"));
+    ServiceSpec fromLaptop = deploy(web("./conf:/conf"), FROM_A_LAPTOP);
+
+    assertThat(container(fromLaptop).getConfigsCount()).isOne();
+    assertThat(deploy(web("./conf:/conf"))).isEqualTo(fromLaptop);
+  }
+
+  @Test
+  void mountOfTheWholeProjectGetsNeitherItsHistoryNorItsComposeFile() throws IOException {
+    write("app.py", "rw-r--r--", "pass");
+    writeNoise(".git/pack", 1100 << 10);
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+    runsInPlace(":/app");
+
+    deploy(web(".:/app"), FROM_A_LAPTOP);
+    assertThat(sentPaths()).containsExactly("app.py");
+  }
 }

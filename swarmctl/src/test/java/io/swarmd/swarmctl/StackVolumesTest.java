@@ -450,4 +450,31 @@ class StackVolumesTest {
     assertThat(deploy(service)).as(line.err).isZero();
     assertThat(updatedMounts()).extracting(Mount::getSource).containsExactly(rows.toString());
   }
+
+  @Test
+  void readerAboveDataFindsItAfterItsStackWasRemoved() throws IOException {
+    Files.createDirectories(directory.resolve("www/uploads"));
+    home("shop:/first/www", "w1");
+    home("shop:/first/www/uploads", "w1");
+    volume("shop:/first/www/uploads").setProjectPath("./www/uploads");
+
+    assertThat(deploy("web: {image: nginx, volumes: ['./www:/www:ro', './www/uploads:/uploads']}")).as(line.err).isZero();
+    assertThat(created().getTask().getContainer().getMountsList()).extracting(Mount::getSource)
+        .containsExactly("/first/www", "/first/www/uploads");
+  }
+
+  @Test
+  void dataWithinAnOldCopyIsNotSent() throws IOException {
+    Path uploads = Files.createDirectories(directory.resolve("www/uploads"));
+    Files.writeString(uploads.resolve("deleted since"), "1");
+    String service = "db: {image: nginx, volumes: ['./www:/www:ro', './www/uploads:/uploads']}";
+    runs(service);
+    home("shop:" + uploads.getParent(), "w1");
+    home("shop:" + uploads, "w1");
+    copy("shop:" + uploads.getParent(), "m1");
+    copy("shop:" + uploads, "m1").setIrreplaceable(true);
+
+    assertThat(deploy(service)).as(line.err).isZero();
+    assertThat(line.deploys.last().getConfigsCount() + line.deploys.last().getSecretsCount()).isZero();
+  }
 }

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -99,15 +100,30 @@ final class BindSender {
   void sendChanges(ProjectBind bind, Path path, Set<Path> omitted) throws UnsendableException {
     String name = mergedName(path);
     if (!sent.containsKey(name) && Files.exists(path) && !omitted.contains(path) && !deployed.isOldCopy(path)) {
-      SentFile file = SentFile.toMerge(path, omitted, secretFiles);
+      SentFile file = SentFile.toMerge(path, withOwnFiles(path, omitted), secretFiles);
       if (!FileMerge.files(file.file()).isEmpty()) {
         add(name, file, bind);
       }
     }
     if (sent.containsKey(name)) {
       bind.addReference(name, sent.get(name).isPrivate(), Optional.empty());
-    } else if (deployed.isUsedSecret(name) || deployed.isUsedConfig(name)) {
-      // Services keep what they refer to, so that they do not restart.
+    } else {
+      keepSent(bind, path);
+    }
+  }
+
+  /** These differ between checkouts, and no task needs them. */
+  private Set<Path> withOwnFiles(Path directory, Set<Path> omitted) {
+    Set<Path> all = new HashSet<>(omitted);
+    all.add(directory.resolve(".git"));
+    project.files().stream().filter(file -> file.startsWith(directory) && !file.equals(directory)).forEach(all::add);
+    return all;
+  }
+
+  /** Services keep what was last sent, so that they do not restart, and a rollback finds it. */
+  void keepSent(ProjectBind bind, Path path) {
+    String name = mergedName(path);
+    if (deployed.isUsedSecret(name) || deployed.isUsedConfig(name)) {
       bind.addReference(name, deployed.isUsedSecret(name), Optional.empty());
     }
   }

@@ -59,10 +59,24 @@ record DeployedPaths(Project project, StackSpecs wanted, StoredStack stored, Lis
         || (hasHome(volume) && storedSource(written, allStoredMounts()).isEmpty());
   }
 
-  /** Where the service reads a read-only path on its node. */
-  Optional<Path> placeOfReader(ProjectBind bind) {
-    return storedSource(bind.source(), stored.service(bind.service()).stream()
-        .flatMap(found -> found.getSpec().getTask().getContainer().getMountsList().stream()).filter(Mount::getReadonly));
+  /**
+   * Where a read-only path is on its node.
+   *
+   * @param data the writable paths within it
+   */
+  Optional<Path> placeOfReader(ProjectBind bind, Set<Path> data) {
+    Stream<Mount> own = stored.service(bind.service()).stream()
+        .flatMap(found -> found.getSpec().getTask().getContainer().getMountsList().stream());
+    return storedSource(bind.source(), own.filter(Mount::getReadonly))
+        .or(() -> data.stream().sorted().flatMap(written -> placeAbove(bind.source(), written).stream()).findFirst());
+  }
+
+  /** For a service that is new, or was removed. */
+  private Optional<Path> placeAbove(Path reader, Path written) {
+    Path within = reader.relativize(written);
+    return placeOf(written).filter(place -> place.endsWith(within) && !isUploaded(reader))
+        .map(place -> place.resolve(written.relativize(reader)).normalize())
+        .filter(place -> hasHome(homeName(place)) || (isOnThisNode(reader, place.resolve(within)) && Files.exists(place)));
   }
 
   /** Where a node has a writable path of the project. Empty if none has, or if the user has moved it here on this node. */
@@ -83,9 +97,13 @@ record DeployedPaths(Project project, StackSpecs wanted, StoredStack stored, Lis
     return isOnThisNode(written, place) && Files.notExists(place) && Files.exists(written);
   }
 
-  /** The files that a move has left in the checkout are outdated data, and no changes of the user. */
+  /**
+   * The files that a move has left in the checkout are outdated data, and no changes of the user. It records only the outermost
+   * directory.
+   */
   boolean isOldCopy(Path directory) {
-    return hasHome(homeName(directory)) && mayUseInPlace.test(directory) && stored.hasOldCopy(homeName(directory));
+    return mayUseInPlace.test(directory) && binds.stream().map(ProjectBind::source).filter(directory::startsWith).distinct()
+        .map(this::homeName).filter(this::hasHome).anyMatch(stored::hasOldCopy);
   }
 
   String homeName(Path directory) {

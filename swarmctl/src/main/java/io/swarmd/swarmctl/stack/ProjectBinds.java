@@ -96,7 +96,7 @@ final class ProjectBinds {
     Path source = bind.source();
     Set<Path> data = within(source, writable);
     boolean exists = !Files.notExists(source);
-    Optional<Path> onNode = deployed.placeOfReader(bind);
+    Optional<Path> onNode = deployed.placeOfReader(bind, data);
     // An upload does not turn into a bind because it has grown or vanished: edits would then be served without a deploy.
     boolean mayStay = mayUseInPlace.test(source) && (!data.isEmpty() || !deployed.isUploaded(source));
     if (onNode.isPresent() && (!data.isEmpty() || !exists)) {
@@ -119,6 +119,8 @@ final class ProjectBinds {
     if (!mayUseInPlace.test(bind.source()) || !Files.exists(bind.source()) || data.stream().anyMatch(deployed::isElsewhere)) {
       bind.keepAt(place);
       sendChanges(bind, bind.source(), data);
+    } else {
+      sender.keepSent(bind, bind.source());
     }
   }
 
@@ -150,8 +152,13 @@ final class ProjectBinds {
   private void keepData(ProjectBind bind, Path written, Path place) {
     dataDirectories.put(ProjectBind.withSlashes(place), display(written));
     bind.keepAt(place.resolve(written.relativize(bind.source())));
-    if (bind.source().equals(written) && bind.writes() && deployed.isElsewhere(written)) {
+    if (!bind.source().equals(written) || (!bind.writes() && writable.contains(written))) {
+      return;
+    }
+    if (deployed.isElsewhere(written)) {
       sendChanges(bind, written, within(written, databases));
+    } else {
+      sender.keepSent(bind, written);
     }
   }
 
@@ -181,8 +188,9 @@ final class ProjectBinds {
     try {
       sender.sendChanges(bind, path, omitted);
     } catch (UnsendableException unsent) {
-      problems.add(bind.problem("cannot send changes to " + display(path) + ": it " + unsent.getMessage()
-          + "; to leave the node's files as they are, deploy from a checkout without it"));
+      String advice = path.equals(project.directory()) ? "mount only the directories that it needs"
+          : "to leave the node's files as they are, deploy from a checkout without it";
+      problems.add(bind.problem("cannot send changes to " + display(path) + ": it " + unsent.getMessage() + "; " + advice));
     }
   }
 

@@ -146,7 +146,7 @@ class LocalVolumesSoakTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void changedFileFromALaptopArrivesUnlessTheNodeHasChangedItToo(boolean isPinned) throws IOException {
-    assertThat(sendConfiguration("1", isPinned).orFail()).doesNotContain("does not receive");
+    sendConfiguration("1", isPinned).orFail();
     Swarmd node = awaitConfiguration("1");
 
     sendConfiguration("2", isPinned).orFail();

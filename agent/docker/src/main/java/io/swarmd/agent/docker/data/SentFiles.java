@@ -2,6 +2,7 @@ package io.swarmd.agent.docker.data;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import com.google.protobuf.ByteString;
 import io.swarmd.agent.system.SystemCalls;
 import io.swarmd.api.v1.FileUpdate;
 import io.swarmd.api.v1.PackedFile;
@@ -10,6 +11,8 @@ import io.swarmd.model.data.FileMerge;
 import io.swarmd.model.files.PackedFiles;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,8 +38,6 @@ public record SentFiles(Path directory, Path record) {
   private static final Logger log = LoggerFactory.getLogger(SentFiles.class);
   /** Of anything that no deploy could have sent. */
   private static final String OTHER = "other";
-  /** Recorded in place of a digest while a file may be incomplete. */
-  private static final String UNFINISHED = "unfinished";
   private static final Set<String> SERVER_FILES = Set.of("PG_VERSION", "ibdata1", "WiredTiger");
   private static final byte[] SQLITE_HEADER = "SQLite format 3".getBytes(StandardCharsets.US_ASCII);
 
@@ -62,6 +63,7 @@ public record SentFiles(Path directory, Path record) {
       save(wanted);
       return;
     }
+    resume();
     Map<String, String> before = lastSent();
     Map<String, String> sent = new TreeMap<>(before);
     for (Map.Entry<String, String> file : wanted.entrySet()) {
@@ -83,11 +85,38 @@ public record SentFiles(Path directory, Path record) {
 
   private void write(PackedFile packed, String path) throws IOException {
     if (path.equals(FileMerge.ITSELF)) {
-      // After a rename, other containers that mount it would keep the old file.
-      save(Map.of(path, UNFINISHED));
-      Files.write(directory, packed.getContent().toByteArray(), StandardOpenOption.TRUNCATE_EXISTING, NOFOLLOW_LINKS);
+      overwrite(packed.getContent());
     } else {
       SentFileWriter.write(directory, packed, path);
+    }
+  }
+
+  /** After a rename, other containers that mount the file would keep the old one. */
+  private void overwrite(ByteString content) throws IOException {
+    try (FileChannel file = FileChannel.open(directory, StandardOpenOption.WRITE, NOFOLLOW_LINKS)) {
+      DurableFile.write(unfinished(), content.toByteArray(), DurableFile.PRIVATE);
+      content.writeTo(Channels.newOutputStream(file.truncate(0)));
+      file.force(true);
+    }
+    save(Map.of(FileMerge.ITSELF, FileMerge.ofContent(content.toByteArray())));
+    Files.delete(unfinished());
+  }
+
+  /** Has the new content while the file may be incomplete. */
+  private Path unfinished() {
+    return record.resolveSibling(record.getFileName() + ".unfinished");
+  }
+
+  /** Completes an interrupted write, unless somebody has changed the file since. */
+  private void resume() throws IOException {
+    if (Files.notExists(unfinished())) {
+      return;
+    }
+    ByteString content = ByteString.copyFrom(Files.readAllBytes(unfinished()));
+    if (Files.isRegularFile(directory) && content.startsWith(ByteString.copyFrom(start(directory, content.size() + 1)))) {
+      overwrite(content);
+    } else {
+      Files.delete(unfinished());
     }
   }
 
@@ -98,9 +127,6 @@ public record SentFiles(Path directory, Path record) {
     }
     if (path.equals(FileMerge.ITSELF) && !Files.isRegularFile(directory, NOFOLLOW_LINKS)) {
       return FileMerge.CONFLICT;
-    }
-    if (lastSent.equals(UNFINISHED)) {
-      return FileMerge.WRITE;
     }
     Path file = path.equals(FileMerge.ITSELF) ? Path.of("") : PackedFiles.path(path);
     FileMerge merge = FileMerge.of(wanted, lastSent, digest(file));

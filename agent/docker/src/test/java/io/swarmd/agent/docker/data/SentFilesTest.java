@@ -15,6 +15,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SentFilesTest {
 
@@ -124,5 +126,18 @@ class SentFilesTest {
   void fileNeverReplacesADirectory() throws IOException {
     assertThat(files.conflicts(FileUpdate.newBuilder().putAllFiles(FileMerge.digests(file("", "1"))).build()))
         .containsExactly(FileMerge.ITSELF);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"sec, first", "repaired by hand, repaired by hand"})
+  void rollbackAfterAnInterruptedWriteKeepsOnlyWhatSomebodyElseWrote(String left, String expected) throws IOException {
+    Path mounted = Files.writeString(root.resolve("app.conf"), left);
+    SentFiles single = new SentFiles(mounted, root.resolve("single"));
+    single.update(file("", "first"));
+    Files.writeString(root.resolve("single.unfinished"), "second");
+
+    single.update(file("", "first"));
+
+    assertThat(mounted).hasContent(expected);
   }
 }
