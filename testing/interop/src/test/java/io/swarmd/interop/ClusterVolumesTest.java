@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 /** The lifecycle of cluster volumes in a single-node swarm, with process tasks. */
 @Timeout(400)
 @Needs({Tools.ROOT, "ip", "nsenter", "unshare", "bash", "mount"})
+@Tag("on-change")
 class ClusterVolumesTest {
 
   private Folder directory;

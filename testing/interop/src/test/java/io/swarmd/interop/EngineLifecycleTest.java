@@ -21,6 +21,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Timeout(400)
 @ExtendWith(SharedSwarm.class)
 @ResourceLock(SharedSwarm.OURS)
+@Tag("on-change")
 class EngineLifecycleTest {
 
   private final MachineSwarm engines;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Docker Engines lose the gossip relays that announce tasks on {@code swarmd} nodes to them: a manager, m1, and a worker, m2. */
 @Timeout(600)
+@Tag("on-change")
 class GossipRelayFailoverTest {
 
   private static final Duration DETECTION_TIMEOUT = Duration.ofSeconds(60);

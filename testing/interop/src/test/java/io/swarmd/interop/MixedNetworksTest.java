@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Networks with tasks on {@code swarmd} nodes and on Docker Engines. No manager shares its machine with an Engine. */
 @Timeout(400)
+@Tag("on-change")
 class MixedNetworksTest {
 
   private static final List<String> SWARMD_NODES = List.of("m1", "m2");

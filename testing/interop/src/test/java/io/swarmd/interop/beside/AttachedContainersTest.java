@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Manually started containers in an overlay network, on a single node with an Engine. */
 @Timeout(600)
+@Tag("on-change")
 class AttachedContainersTest {
 
   private MachineSwarm machines;

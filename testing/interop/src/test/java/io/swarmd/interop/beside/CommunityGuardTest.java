@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Timeout(400)
 @ExtendWith(SharedShop.class)
 @ResourceLock(SharedShop.LOCK)
+@Tag("on-change")
 class CommunityGuardTest {
 
   private static final String GUARDED = "tcp://127.0.0.1:2375";

@@ -11,6 +11,7 @@ import io.swarmd.interop.stack.Shop;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Timeout(400)
 @ExtendWith(SharedShop.class)
 @ResourceLock(SharedShop.LOCK)
+@Tag("on-change")
 class CommunityStackTest {
 
   private static final String NAME = "community";

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Timeout(600)
 @ExtendWith(SharedShop.class)
 @ResourceLock(SharedShop.LOCK)
+@Tag("on-change")
 class PortOnAddressTest {
 
   private final MachineSwarm machines;

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Timeout(600)
 @ExtendWith(SharedEngines.class)
 @ResourceLock(SharedEngines.LOCK)
+@Tag("on-change")
 class RegistryImagesTest {
 
   private static final int MACHINES = SharedEngines.MACHINES;

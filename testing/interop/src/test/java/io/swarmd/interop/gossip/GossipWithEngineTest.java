@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Exchanges endpoints between a {@code swarmd} gossip member and an Engine. */
 @Timeout(400)
+@Tag("on-change")
 class GossipWithEngineTest implements GossipListener {
 
   private static GossipingEngine engine;

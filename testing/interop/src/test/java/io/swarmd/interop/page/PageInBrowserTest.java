@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Timeout;
 /** The web UI in a real browser, with a fake manager. {@code WebJobsTest} has real nodes. */
 @Timeout(400)
 @Needs("chromium")
+@Tag("on-change")
 class PageInBrowserTest {
 
   private static final String HARMFUL = "shop_<img src=x onerror=alert(1)>";
@@ -261,7 +262,6 @@ class PageInBrowserTest {
   }
 
   @Test
-  @Tag("on-change")
   void moreWindowsWorkThanABrowserHasConnections() throws IOException {
     try (Browser other = Browser.start(List.of())) {
       for (int window = 0; window < 8; window++) {

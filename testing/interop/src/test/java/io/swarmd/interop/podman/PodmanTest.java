@@ -160,6 +160,7 @@ class PodmanTest {
 
   @Test
   @Tag("podman-1")
+  @Tag("on-change")
   void podmanIsFoundWithoutOptions() {
     String version = swarm.podman(FOUND).docker("version", "--format", "{{.Server.Version}}").orFail();
     for (String node : List.of(FOUND, LINKED)) {
@@ -172,6 +173,7 @@ class PodmanTest {
   @Test
   @Needs("curl")
   @Tag("automation-48")
+  @Tag("on-change")
   void workerExportsContainerUsage() {
     swarm.create("measured", ECHO_ADDRESS, on(LINKED), "--publish", "8099:80");
     String container = only("measured").getStatus().getContainer().getContainerId();
@@ -209,6 +211,7 @@ class PodmanTest {
 
   @Test
   @Tag("podman-3")
+  @Tag("on-change")
   void aContainerThatSomebodyRemovesIsReplaced() {
     swarm.create("removed", WAIT, on(LINKED));
     Task first = only("removed");
@@ -219,6 +222,7 @@ class PodmanTest {
   /** This machine has no systemd, without which Podman itself runs no health checks. */
   @Test
   @Tag("podman-4")
+  @Tag("on-change")
   void aTaskRunsWhileItsHealthCheckSucceeds() {
     swarm.create("checked", WAIT, on(FOUND), "--health-cmd", "[ -e '/tmp/all is well' ] || { echo no file; exit 1; }",
         "--health-interval", "500ms", "--health-retries", "2", "--health-start-period", "2m");
@@ -235,6 +239,7 @@ class PodmanTest {
   }
 
   @Test
+  @Tag("on-change")
   void aTaskThatWaitsForHealthOutlivesFailedChecksAndFindsItself() {
     List<String> nodes = List.of(FOUND, DOCKER);
     swarm.docker("network", "create", "--driver", "overlay", "own");
@@ -258,6 +263,7 @@ class PodmanTest {
   }
 
   @Test
+  @Tag("on-change")
   void logsOutliveTheirTasksOnEveryKindOfNode() {
     String line = "trap 'echo last words >&2; exit' TERM; echo hello; sleep 10000 & wait";
     List<String> nodes = List.of(FOUND, DOCKER, PLAIN);
@@ -288,6 +294,7 @@ class PodmanTest {
   }
 
   @Test
+  @Tag("on-change")
   void dockerNamesForLogsAndHostWork() {
     swarm.create("prepared", WAIT, on(FOUND), "--publish", "8088:80", "--host", "machine:host-gateway", "--log-driver",
         "json-file", "--log-opt", "max-size=1m", "--log-opt", "max-file=3");
@@ -300,6 +307,7 @@ class PodmanTest {
   }
 
   @Test
+  @Tag("on-change")
   void servicesThatShareAnImageOfAnotherNodeStartAtOnce() {
     swarm.node(DOCKER).docker("run", "--name", "base", EngineImage.NAME, "touch", "/built").orFail();
     swarm.node(DOCKER).docker("commit", "base", "app:1").orFail();
@@ -318,6 +326,7 @@ class PodmanTest {
   /** This machine has no SELinux. The tests of the module agent-docker with this tag show that Podman is to label the files. */
   @Test
   @Tag("podman-5")
+  @Tag("on-change")
   void secretsAndConfigsAreFiles() {
     swarm.secretAndConfig("secret", "config");
     swarm.create("reader", WAIT, on(FOUND), "--secret", "secret", "--config", "source=config,target=/etc/page", "--publish",
@@ -331,6 +340,7 @@ class PodmanTest {
   @Test
   @Tag("podman-6")
   @Tag("podman-7")
+  @Tag("on-change")
   void nodesWithPodmanAndDockerShareANetwork() {
     swarm.docker("network", "create", "--driver", "overlay", "inner");
     swarm.create("talk", "exec serve 80", "--mode", "global", "--network", "inner", "--hostname", "at-{{.Node.Hostname}}",
@@ -353,6 +363,7 @@ class PodmanTest {
 
   @Test
   @Tag("podman-8")
+  @Tag("on-change")
   void aPublishedPortShowsTheAddressOfTheClient() {
     swarm.create("who", ECHO_ADDRESS, on(FOUND), "--publish", "8081:80", "--publish", "mode=host,published=8082,target=80");
     only("who");
@@ -367,6 +378,7 @@ class PodmanTest {
 
   @Test
   @Tag("podman-9")
+  @Tag("on-change")
   void tasksKeepRunningWhilePodmanIsReplaced() {
     swarm.create("lasting", WAIT, on(FOUND));
     Task lasting = only("lasting");
@@ -381,6 +393,7 @@ class PodmanTest {
 
   @Test
   @Tag("podman-10")
+  @Tag("on-change")
   void trafficContinuesWhileSwarmdRestarts() {
     swarm.create("page", "exec serve 80", on(LINKED), "--publish", "8083:80");
     Task task = only("page");
@@ -396,6 +409,7 @@ class PodmanTest {
 
   @Test
   @Tag("podman-11")
+  @Tag("on-change")
   void servicesReturnWithTheirMachine() {
     swarm.create("back", "exec serve 80", on(LINKED), "--publish", "8084:80");
     Task before = only("back");
@@ -410,6 +424,7 @@ class PodmanTest {
 
   @Test
   @Tag("podman-12")
+  @Tag("on-change")
   void anUpdateThatStartsFirstFailsNoRequest() {
     swarm.create("updated", "exec serve 80", on(FOUND), "--publish", "8086:80", "--update-order", "start-first",
         "--update-monitor", "1s", "--health-cmd", "ask 127.0.0.1 80", "--health-interval", "1s", "--health-retries", "60");
@@ -424,6 +439,7 @@ class PodmanTest {
 
   @Test
   @Tag("podman-13")
+  @Tag("on-change")
   void podmanMayExitWhileIdle() {
     swarm.podman(LINKED).stop();
     swarm.podman(LINKED).startOnDemand(1);
@@ -475,6 +491,7 @@ class PodmanTest {
 
   @Test
   @Tag("podman-15")
+  @Tag("on-change")
   void nothingIsLeftOfARemovedService() {
     swarm.create("passing", WAIT, on(FOUND), "--publish", "8087:80");
     Task task = only("passing");

@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A static site of 50 MB is deployed from a laptop over ssh to three nodes (docs/reference/compose-files/uploads.md). */
+@Tag("on-change")
 class UploadedSiteTest {
 
   private static final String SWARM = "docker -H unix:///run/swarmd-docker.sock swarm ";

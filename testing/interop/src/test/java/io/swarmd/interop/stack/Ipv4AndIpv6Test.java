@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A network with IPv6 between a process on one machine, {@code plain}, and a container on the other, {@code boxed}. */
 @Timeout(400)
+@Tag("on-change")
 class Ipv4AndIpv6Test {
 
   /** Sends its name to each client, followed by a million bytes. */

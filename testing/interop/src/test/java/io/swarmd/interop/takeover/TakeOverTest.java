@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Timeout;
  * Engine takes seconds to start.
  */
 @Timeout(900)
+@Tag("on-change")
 class TakeOverTest {
 
   /** Nearly all flags that work on Linux and without a registry. */
