@@ -5,6 +5,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import io.swarmd.api.v1.PackedFile;
 import io.swarmd.model.files.PackedFiles;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -31,7 +32,8 @@ record SentFileWriter(Path directory, SecureDirectoryStream<Path> top) {
 
   /** @param path as {@link PackedFiles#escaped} writes it */
   static void write(Path directory, PackedFile root, String path) throws IOException {
-    try (SecureDirectoryStream<Path> top = (SecureDirectoryStream<Path>) Files.newDirectoryStream(directory)) {
+    try (DirectoryStream<Path> opened = Files.newDirectoryStream(directory)) {
+      SecureDirectoryStream<Path> top = (SecureDirectoryStream<Path>) opened;
       new SentFileWriter(directory, top).write(root, List.of(path.split("/", -1)), top);
     }
   }
