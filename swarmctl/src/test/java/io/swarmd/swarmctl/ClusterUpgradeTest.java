@@ -3,6 +3,7 @@ package io.swarmd.swarmctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.CAGrpc;
 import io.swarmd.api.Cluster;
@@ -360,5 +361,17 @@ class ClusterUpgradeTest {
     deb = servers.newPackage(brokenVersion);
     assertStopsAt("m1");
     assertThat(backups).isEqualTo(2);
+  }
+
+  @Test
+  void anElectionAtTheStartOnlyDelaysTheCommand() throws IOException {
+    line.control.onListNodes = () -> {
+      if (line.now.isBefore(start.plusSeconds(3))) {
+        throw Status.UNKNOWN.withDescription("The swarm does not have a leader.").asRuntimeException();
+      }
+      report();
+    };
+
+    assertFinishes();
   }
 }

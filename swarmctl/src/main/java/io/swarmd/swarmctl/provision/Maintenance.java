@@ -10,6 +10,7 @@ import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.InterruptNotice;
 import io.swarmd.swarmctl.command.Invocation;
+import io.swarmd.swarmctl.command.Retry;
 import io.swarmd.swarmctl.connection.DockerHost;
 import io.swarmd.swarmctl.connection.KnownSwarm;
 import io.swarmd.swarmctl.connection.SshTarget;
@@ -57,14 +58,15 @@ final class Maintenance implements AutoCloseable {
     if (!timeout.isPositive()) {
       throw TIMEOUT.refusal(in.text(TIMEOUT.name()), "must be positive");
     }
-    swarm = SwarmFacts.read(in);
+    // An interrupted command is repeated while a manager restarts.
+    swarm = Retry.duringElection(in, () -> SwarmFacts.read(in));
     if (swarm.workerToken().isEmpty()) {
       throw new CommandException("only admins may upgrade or reboot nodes");
     }
-    unlockKey = UnlockKey.key(in);
+    unlockKey = Retry.call(in, () -> UnlockKey.key(in));
     ignoredServices = in.list(IGNORE_SERVICE.name());
     for (String name : ignoredServices) {
-      if (!RunningServices.read(in).byName().containsKey(name)) {
+      if (!runningServices().byName().containsKey(name)) {
         throw IGNORE_SERVICE.refusal(name, "is not the name of a replicated or global service");
       }
     }
@@ -83,7 +85,8 @@ final class Maintenance implements AutoCloseable {
   List<Node> nodes() {
     return rules().order((in.arguments().isEmpty()
         ? swarm.nodes().stream().filter(node -> Release.of(node.getDescription()).isPresent())
-        : in.arguments().stream().map(typed -> Objects.node(in.control(), typed))).map(Node::getId).toList());
+        : in.arguments().stream().map(typed -> Retry.call(in, () -> Objects.node(in.control(), typed))))
+        .map(Node::getId).toList());
   }
 
   /**
@@ -162,7 +165,7 @@ final class Maintenance implements AutoCloseable {
     if (!unlockKey.isEmpty()) {
       in.warn(List.of("managers are unlocked after their restart; keep the unlock key at hand in case this is interrupted"));
     }
-    in.warn(RunningServices.read(in).incomplete().stream().map(name -> "service " + name + " lacks tasks already").toList());
+    in.warn(runningServices().incomplete().stream().map(name -> "service " + name + " lacks tasks already").toList());
     if (in.on(ProvisionCommands.DRY_RUN.name())) {
       return false;
     }
@@ -228,7 +231,7 @@ final class Maintenance implements AutoCloseable {
   /** What has to run again after a restart, including what an unfinished command has noted. */
   Map<String, Long> services(Map<String, Long> noted) {
     Map<String, Long> services = new HashMap<>(awaited);
-    services.putAll(ask(() -> RunningServices.read(in)).complete());
+    services.putAll(runningServices().complete());
     services.putAll(noted);
     return services;
   }
@@ -261,6 +264,10 @@ final class Maintenance implements AutoCloseable {
       return pending.isEmpty() ? Optional.empty() : Optional.of("tasks of " + pending.replace(",", ", ")
           + " do not run again: see 'swarmctl status'\nTo accept that, add " + IGNORE_SERVICE.name() + " " + pending);
     });
+  }
+
+  private RunningServices runningServices() {
+    return ask(() -> RunningServices.read(in));
   }
 
   /** Only for calls that change nothing. */
