@@ -477,4 +477,15 @@ class StackVolumesTest {
     assertThat(deploy(service)).as(line.err).isZero();
     assertThat(line.deploys.last().getConfigsCount() + line.deploys.last().getSecretsCount()).isZero();
   }
+
+  @Test
+  void removalWithVolumesDeletesWhatRestoresHaveKeptUnlessItIsPinned() throws IOException {
+    runs(DB);
+    copy("shop_data", "w1").setStack("shop");
+    copy("shop_data.before-20270201-091500-000", "w1");
+    home("shop_data.before-20270101-091500-000", "w1");
+
+    assertThat(line.run("stack", "rm", "--volumes", "--yes", "shop")).as(line.err).isZero();
+    assertThat(volumes).containsOnlyKeys("shop_data.before-20270101-091500-000");
+  }
 }

@@ -8,6 +8,7 @@ import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.api.v1.RemoveLocalVolumeRequest;
 import io.swarmd.api.v1.SetHomeRequest;
 import io.swarmd.api.v1.VolumeUser;
+import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.data.VolumeText;
 import io.swarmd.model.data.VolumeWriter;
@@ -18,6 +19,7 @@ import io.swarmd.swarmctl.command.Invocation;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The data that {@code stack rm --volumes} removes: the volumes that the stack has created, unless other services mount them.
@@ -39,7 +41,8 @@ public record StackData(Invocation in, List<String> volumes, List<String> direct
     List<LocalVolume> own = listed.getVolumesList().stream()
         .filter(volume -> belongsTo(stack, volume) && !external.contains(VolumeNames.local(volume.getName())))
         .filter(volume -> volume.getUsersList().stream().map(VolumeUser::getServiceId).allMatch(ids::contains)).toList();
-    List<LocalVolume> volumes = own.stream().filter(volume -> !VolumeNames.isDirectory(volume.getName())).toList();
+    List<LocalVolume> volumes = own.stream().filter(volume -> !VolumeNames.isDirectory(volume.getName()))
+        .flatMap(volume -> Stream.concat(Stream.of(volume), keptByRestores(volume, listed))).distinct().toList();
     List<LocalVolume> directories = own.stream().filter(volume -> VolumeNames.isDirectory(volume.getName())).toList();
     listed.getUnaskedList().forEach(node -> in.err().println("Cannot list volumes on " + node.getNodeName() + ": "
         + node.getReason()));
@@ -62,6 +65,13 @@ public record StackData(Invocation in, List<String> volumes, List<String> direct
     }
     // An external volume lacks the label, and the name alone may be that of another stack.
     return volume.getCopiesCount() > 0 && volume.getCopiesList().stream().allMatch(copy -> copy.getStack().equals(stack));
+  }
+
+  /** These never expire without their volume. One with a home is what the user has chosen to keep. */
+  private static Stream<LocalVolume> keptByRestores(LocalVolume volume, ListLocalVolumesResponse all) {
+    String prefix = VolumeBackup.spareName(volume.getName(), "");
+    return all.getVolumesList().stream()
+        .filter(other -> other.getName().startsWith(prefix) && !other.getHasHome() && other.getUsersCount() == 0);
   }
 
   private static String located(LocalVolume volume) {

@@ -10,7 +10,6 @@ import io.swarmd.compose.project.Storage;
 import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.data.VolumeWriter;
 import io.swarmd.model.files.PackedFiles;
-import io.swarmd.model.text.CommaSeparated;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -114,8 +113,7 @@ record ProjectBind(Project project, StackSpecs wanted, String service, Mount mou
         spec.getTaskBuilder().getContainerBuilder().addConfigsBuilder().setConfigName(name).setFile(target);
       }
       if (plain.isEmpty()) {
-        spec.getAnnotationsBuilder().putLabels(PackedFiles.LABEL, CommaSeparated.text(
-            Stream.concat(PackedFiles.targets(spec.getAnnotations()).stream(), Stream.of(target.getName())).toList()));
+        PackedFiles.addTarget(spec.getAnnotationsBuilder(), target.getName());
       }
     });
   }

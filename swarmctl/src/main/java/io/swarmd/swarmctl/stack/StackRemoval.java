@@ -75,8 +75,7 @@ final class StackRemoval {
   private static List<Removal> find(Invocation in, String stack) {
     List<Removal> found = new ArrayList<>();
     StackCommands.services(in, stack).forEach(service -> found.add(new Removal("service", service.getSpec().getAnnotations(),
-        () -> in.warn(in.control().removeService(RemoveServiceRequest.newBuilder().setServiceId(service.getId()).build())
-            .getWarningsList()))));
+        () -> removeService(in, service.getId()))));
     in.control().listSecrets(ListSecretsRequest.newBuilder()
         .setFilters(ListSecretsRequest.Filters.newBuilder().putLabels(Stack.LABEL, stack)).build()).getSecretsList()
         .forEach(secret -> found.add(new Removal("secret", secret.getSpec().getAnnotations(),
@@ -90,6 +89,15 @@ final class StackRemoval {
         .forEach(network -> found.add(new Removal("network", network.getSpec().getAnnotations(),
             () -> in.control().removeNetwork(RemoveNetworkRequest.newBuilder().setNetworkId(network.getId()).build()))));
     return found;
+  }
+
+  /** Managers warn of the data that is left, which the user may be about to delete. */
+  private static void removeService(Invocation in, String id) {
+    List<String> warnings =
+        in.control().removeService(RemoveServiceRequest.newBuilder().setServiceId(id).build()).getWarningsList();
+    if (!in.on(StackData.VOLUMES.name())) {
+      in.warn(warnings);
+    }
   }
 
   /** Removes an object, and returns why it is still there; empty when it is gone. */

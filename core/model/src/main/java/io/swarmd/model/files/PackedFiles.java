@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
@@ -45,6 +46,10 @@ public final class PackedFiles {
 
   public static List<String> targets(Annotations service) {
     return CommaSeparated.parse(service.getLabelsOrDefault(LABEL, ""));
+  }
+
+  public static void addTarget(Annotations.Builder service, String target) {
+    service.putLabels(LABEL, CommaSeparated.text(Stream.concat(targets(service.build()).stream(), Stream.of(target)).toList()));
   }
 
   /** The volume or host path at the target of a packed config or secret, which gets its files. */

@@ -15,6 +15,7 @@ import io.swarmd.model.service.Stack;
 import io.swarmd.model.stack.StackRecord;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.stacks.revision.CurrentSecrets;
+import io.swarmd.stacks.revision.EarlierFiles;
 import io.swarmd.stacks.revision.EarlierStack;
 import io.swarmd.stacks.revision.ServiceTasks;
 import io.swarmd.stacks.revision.Specs;
@@ -75,7 +76,8 @@ public record Target(List<RevisionService> services, Predicate<String> prunes, l
         name -> CrashLoop.staysUp(new ServiceTasks(stack.service(name).orElseThrow(), stack.store()), now));
     CurrentSecrets secrets = new CurrentSecrets(stack);
     // Replicas and logins stay as they are.
-    Stream<ServiceSpec> reverted = earlier.specs().values().stream().map(secrets::keepIn)
+    Stream<ServiceSpec> reverted = earlier.specs().values().stream().map(new EarlierFiles(stack, number)::addTo)
+        .map(secrets::keepIn)
         .map(spec -> ServiceHistory.rollbackSpec(current.getOrDefault(Specs.name(spec), spec), spec));
     // They are listed unchanged, so that the rollback fails while one is down.
     Stream<ServiceSpec> databases = earlier.untouched().stream().map(current::get).filter(spec -> !Specs.isJob(spec));

@@ -164,18 +164,41 @@ class LocalVolumesSoakTest {
     awaitConfiguration("edited");
   }
 
-  /** A client that cannot see the manager's certificate is on another machine. */
+  @Test
+  void fileThatIsUsedInPlaceGetsChangesFromALaptopAndRollsBack() throws IOException {
+    String service = "volumes: ['./conf/rows:/conf/rows']";
+    swarmctl("stack", "deploy", "--resolve-image", "never", "-c", writeProject("server", "1", service), "shop").orFail();
+    assertThat(deployFromLaptop(writeProject("laptop", "2", service)).text()).contains("has its own version of the file");
+    deployFromLaptop(writeProject("laptop", "1", service)).orFail();
+
+    deployFromLaptop(writeProject("laptop", "2", service)).orFail();
+    awaitConfiguration("2");
+
+    swarmctl("stack", "rollback", "--to", "1", "shop").orFail();
+    awaitConfiguration("1");
+  }
+
   private Output sendConfiguration(String content, boolean isPinned) throws IOException {
-    Path project = Files.createDirectories(machines.directory().resolve("laptop/conf")).getParent();
+    String labels = isPinned ? "" : "swarmd.unpinned: /conf";
+    return deployFromLaptop(writeProject("laptop", content, "volumes: ['./conf:/conf'], deploy: {labels: {" + labels + "}}"));
+  }
+
+  /** Returns its Compose file. */
+  private String writeProject(String name, String content, String attributes) throws IOException {
+    Path project = Files.createDirectories(machines.directory().resolve(name + "/conf")).getParent();
     Files.writeString(project.resolve("conf/rows"), content);
-    Files.writeString(project.resolve("compose.yaml"), """
+    return Files.writeString(project.resolve("compose.yaml"), """
         services:
-          web: {image: %s, command: [sleep, "1000"], stop_grace_period: 0s, volumes: ["./conf:/conf"], deploy: {labels: {%s}}}
-        """.formatted(PythonImage.NAME, isPinned ? "" : "swarmd.unpinned: /conf"));
+          web: {image: %s, command: [sleep, "1000"], stop_grace_period: 0s, %s}
+        """.formatted(PythonImage.NAME, attributes)).toString();
+  }
+
+  /** A client that cannot see the manager's certificate is on another machine. */
+  private Output deployFromLaptop(String file) {
     Swarmd manager = machines.leader();
     return manager.machine().run("unshare", "-m", "sh", "-c", "mount -t tmpfs tmpfs \"$0\" && exec \"$@\"",
         manager.state().resolve("certificates").toString(), Checkout.file("bin/swarmctl").toString(), "--socket",
-        manager.socket().toString(), "stack", "deploy", "--resolve-image", "never", "-c", project + "/compose.yaml", "shop");
+        manager.socket().toString(), "stack", "deploy", "--resolve-image", "never", "-c", file, "shop");
   }
 
   private Swarmd awaitConfiguration(String content) {

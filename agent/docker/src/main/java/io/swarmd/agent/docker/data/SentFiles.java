@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,13 +33,14 @@ import org.slf4j.LoggerFactory;
  * nothing. Calls block.
  *
  * @param directory may also be a file that is mounted by itself
- * @param record has the digests of what was last sent
+ * @param record has the digests of what was last sent, and as {@code previous} those of earlier versions, one to a line
  */
 public record SentFiles(Path directory, Path record) {
 
   private static final Logger log = LoggerFactory.getLogger(SentFiles.class);
   /** Of anything that no deploy could have sent. */
   private static final String OTHER = "other";
+  private static final int MAX_EARLIER_VERSIONS = 20;
   private static final Set<String> SERVER_FILES = Set.of("PG_VERSION", "ibdata1", "WiredTiger");
   private static final byte[] SQLITE_HEADER = "SQLite format 3".getBytes(StandardCharsets.US_ASCII);
 
@@ -81,6 +84,27 @@ public record SentFiles(Path directory, Path record) {
       SystemCalls.syncFileSystem(directory.toString());
       save(sent);
     }
+  }
+
+  /** A restore may have brought back what earlier deploys had sent. That must not pass for a change by a task. */
+  void noteRestore() throws IOException {
+    FileUpdate stored = read();
+    Map<String, String> sent = new TreeMap<>(stored.getFilesMap());
+    for (Map.Entry<String, String> earlier : stored.getPreviousMap().entrySet()) {
+      String found = digest(relative(earlier.getKey()));
+      if (versions(earlier.getValue()).contains(found)) {
+        sent.put(earlier.getKey(), found);
+      }
+    }
+    save(sent);
+  }
+
+  private static List<String> versions(String lines) {
+    return List.of(lines.split("\n", -1));
+  }
+
+  private static Path relative(String path) {
+    return path.equals(FileMerge.ITSELF) ? Path.of("") : PackedFiles.path(path);
   }
 
   private void write(PackedFile packed, String path) throws IOException {
@@ -128,7 +152,7 @@ public record SentFiles(Path directory, Path record) {
     if (path.equals(FileMerge.ITSELF) && !Files.isRegularFile(directory, NOFOLLOW_LINKS)) {
       return FileMerge.CONFLICT;
     }
-    Path file = path.equals(FileMerge.ITSELF) ? Path.of("") : PackedFiles.path(path);
+    Path file = relative(path);
     FileMerge merge = FileMerge.of(wanted, lastSent, digest(file));
     return merge == FileMerge.WRITE && isInDatabase(file) ? FileMerge.CONFLICT : merge;
   }
@@ -168,12 +192,32 @@ public record SentFiles(Path directory, Path record) {
     return Files.isRegularFile(database, NOFOLLOW_LINKS) && Arrays.equals(start(database, SQLITE_HEADER.length), SQLITE_HEADER);
   }
 
+  private FileUpdate read() throws IOException {
+    return FileUpdate.parseFrom(Files.readAllBytes(record));
+  }
+
   private Map<String, String> lastSent() throws IOException {
-    return FileUpdate.parseFrom(Files.readAllBytes(record)).getFilesMap();
+    return read().getFilesMap();
   }
 
   private void save(Map<String, String> sent) throws IOException {
+    FileUpdate.Builder next = FileUpdate.newBuilder().putAllFiles(sent);
+    if (Files.exists(record)) {
+      next.putAllPrevious(earlierVersions(read(), sent));
+    }
     Files.createDirectories(record.getParent());
-    DurableFile.write(record, FileUpdate.newBuilder().putAllFiles(sent).build().toByteArray(), DurableFile.PRIVATE);
+    DurableFile.write(record, next.build().toByteArray(), DurableFile.PRIVATE);
+  }
+
+  private static Map<String, String> earlierVersions(FileUpdate stored, Map<String, String> sent) {
+    Map<String, String> earlier = new TreeMap<>(stored.getPreviousMap());
+    sent.forEach((path, digest) -> {
+      String replaced = stored.getFilesOrDefault(path, "");
+      if (!replaced.equals(digest)) {
+        earlier.merge(path, replaced, (lines, _) -> Stream.concat(Stream.of(replaced), versions(lines).stream()).distinct()
+            .limit(MAX_EARLIER_VERSIONS).collect(Collectors.joining("\n")));
+      }
+    });
+    return earlier;
   }
 }

@@ -105,6 +105,9 @@ final class VolumeRestores {
           .setError(end.error().isEmpty() ? "its node gave up before it replaced the files" : end.error()).build();
     }
     String name = DataFiles.nameIn(call);
+    if (Files.exists(moves.sentRecord(name))) {
+      moves.sentFiles(name).noteRestore();
+    }
     log.info("{} is restored from volume {}", VolumeNames.describe(name), run.getSpare());
     VolumeStepAnswer.Builder answer = VolumeStepAnswer.newBuilder().setReplacedNothing(swap.replacedNothing());
     moves.stamps().read(name).ifPresent(answer::setStamp);

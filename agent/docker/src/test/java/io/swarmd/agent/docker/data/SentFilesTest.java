@@ -140,4 +140,21 @@ class SentFilesTest {
 
     assertThat(mounted).hasContent(expected);
   }
+
+  @Test
+  void restoredFileThatAnEarlierDeploySentIsBroughtUpToDate() throws IOException {
+    PackedFile[] current = {file("app.conf", "3"), file("added", "1"), file("state", "sent")};
+    send(file("app.conf", "2"));
+    send(current);
+    Files.writeString(directory.resolve("app.conf"), "1");
+    Files.delete(directory.resolve("added"));
+    Files.writeString(directory.resolve("state"), "by the task");
+
+    files.noteRestore();
+    send(current);
+
+    assertThat(directory.resolve("app.conf")).hasContent("3");
+    assertThat(directory.resolve("added")).hasContent("1");
+    assertThat(directory.resolve("state")).hasContent("by the task");
+  }
 }
