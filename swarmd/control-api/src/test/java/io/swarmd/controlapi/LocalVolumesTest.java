@@ -46,6 +46,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -284,6 +285,17 @@ class LocalVolumesTest {
     assertThatThrownBy(() -> move("a", true)).hasMessageContaining("it shares files with shop:/srv/shop");
     change("a", node -> node.getDescriptionBuilder().setRelease(6));
     assertThatThrownBy(() -> move("a", true)).hasMessageContaining("its node needs an upgrade of swarmd");
+  }
+
+  @Test
+  void refusedMoveNamesAllThatIsInTheWay() {
+    change("b", node -> node.getDescriptionBuilder().setRelease(6));
+    pinDirectory("shop", "/srv/shop");
+    pinDirectory("wiki", "/srv/wiki");
+    control.disks.put("c", Stream.of("shop:/srv/shop", "wiki:/srv/wiki")
+        .map(name -> VolumeCopy.newBuilder().setName(name).setIrreplaceable(true).build()).toList());
+
+    assertThatThrownBy(() -> move("a", true)).hasMessageContainingAll("/srv/shop cannot move", "/srv/wiki cannot move");
   }
 
   @Test

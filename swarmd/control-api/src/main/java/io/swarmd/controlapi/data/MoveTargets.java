@@ -4,13 +4,16 @@ import io.swarmd.api.Node;
 import io.swarmd.api.v1.HostPath;
 import io.swarmd.api.v1.LocalVolumesCall;
 import io.swarmd.api.v1.NodeVolumes;
+import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.model.data.HostPaths;
 import io.swarmd.model.data.SharedPaths;
 import io.swarmd.model.data.VolumeChecks;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.node.NodeName;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -22,6 +25,8 @@ import java.util.stream.Stream;
  */
 record MoveTargets(Node source, Map<String, Node> targets, Map<String, String> paths) {
 
+  private static final int MAX_NAMED = 10;
+
   CompletableFuture<Void> requireFree(VolumeNodes nodes) {
     if (targets.isEmpty()) {
       return CompletableFuture.completedFuture(null);
@@ -31,9 +36,18 @@ record MoveTargets(Node source, Map<String, Node> targets, Map<String, String> p
         .filter(VolumeChecks::areMadeBy).map(Node::getId).distinct().toList();
     LocalVolumesCall call =
         LocalVolumesCall.newBuilder().addAllNames(targets.keySet()).addAllPaths(moved).setCheckReplaceable(true).build();
-    return nodes.query(asked, call).thenAccept(responses -> targets.forEach((name, target) -> check(name, NodeName.of(target),
+    return nodes.query(asked, call).thenAccept(this::check);
+  }
+
+  private void check(Map<String, NodeVolumes> responses) {
+    List<String> refusals = new ArrayList<>();
+    targets.forEach((name, target) -> obstacle(name, NodeName.of(target),
         responses.getOrDefault(source.getId(), NodeVolumes.getDefaultInstance()),
-        responses.getOrDefault(target.getId(), NodeVolumes.getDefaultInstance()))));
+        responses.getOrDefault(target.getId(), NodeVolumes.getDefaultInstance()))
+        .ifPresent(why -> refusals.add(HomeMoves.cannotMove(name, why).getStatus().getDescription())));
+    if (!refusals.isEmpty()) {
+      throw Refusal.failedPrecondition(String.join("\n", refusals.subList(0, Math.min(refusals.size(), MAX_NAMED))));
+    }
   }
 
   /** A directory within another is copied and checked with that one. */
@@ -46,16 +60,17 @@ record MoveTargets(Node source, Map<String, Node> targets, Map<String, String> p
     return VolumeNames.isDirectory(name) ? name : name + ":" + paths.get(name);
   }
 
-  private void check(String name, String target, NodeVolumes onSource, NodeVolumes onTarget) {
+  private Optional<String> obstacle(String name, String target, NodeVolumes onSource, NodeVolumes onTarget) {
     if (!VolumeNames.isDirectory(name) && isTaken(name, onTarget)) {
-      throw HomeMoves.cannotMove(name, target + " has other data under that name. Choose another node with --to, or run "
+      return Optional.of(target + " has other data under that name. Choose another node with --to, or run "
           + "\"swarmctl volume rm " + name + " --node " + target + "\"");
     }
     if (paths.containsKey(name) && isTaken(pathName(name), onTarget)
         && !SharedPaths.areSame(inspected(name, onSource), inspected(name, onTarget))) {
-      throw HomeMoves.cannotMove(name, target + " has other files at " + paths.get(name)
+      return Optional.of(target + " has other files at " + paths.get(name)
           + ". Choose another node with --to, or move them away");
     }
+    return Optional.empty();
   }
 
   private static boolean isTaken(String name, NodeVolumes response) {
