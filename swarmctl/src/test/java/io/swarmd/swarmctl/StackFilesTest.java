@@ -440,4 +440,19 @@ class StackFilesTest {
     deploy(web(".:/app"), FROM_A_LAPTOP);
     assertThat(sentPaths()).containsExactly("app.py");
   }
+
+  @Test
+  void copyOfADirectoryShowsTheDataThatOthersWriteWithinIt() throws IOException {
+    write("www/index", "rw-r--r--", "hello");
+    String services = web("./www:/www/:ro") + "\napp: {image: app, volumes: ['./www/media/uploads:/uploads']}";
+
+    ServiceSpec first = deploy(services, FROM_A_LAPTOP);
+
+    assertThat(container(first).getMountsList()).extracting(Mount::getSource, Mount::getTarget, Mount::getReadonly)
+        .containsExactly(tuple(container(spec("shop_app")).getMounts(0).getSource(), "/www/media/uploads", true));
+    PackedFile media = PackedFiles.unpack(sentConfigs().getFirst().getData()).getFolder().getFiles(1);
+    assertThat(media.getFolder().getFilesList()).extracting(PackedFile::getName, PackedFile::hasFolder)
+        .containsExactly(tuple("uploads", true));
+    assertThat(deploy(services)).as("typed on a manager").isEqualTo(first);
+  }
 }

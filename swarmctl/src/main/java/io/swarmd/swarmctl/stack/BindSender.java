@@ -32,6 +32,8 @@ final class BindSender {
   private final DeployedPaths deployed;
   private final Set<Path> secretFiles;
   private final Map<String, SentFile> sent = new HashMap<>();
+  /** The paths whose changes were looked for, which may take a call to the nodes. */
+  private final Set<Path> examined = new HashSet<>();
 
   BindSender(DeployedPaths deployed) {
     this.project = deployed.project();
@@ -40,40 +42,41 @@ final class BindSender {
   }
 
   /** Replaces the mount by a read-only copy. */
-  void sendCopy(ProjectBind bind) throws UnsendableException {
+  void sendCopy(ProjectBind bind, Set<Path> mountPoints) throws UnsendableException {
     if (Files.isDirectory(bind.source()) && (uploads.containsKey(bind.source()) || deployed.isLargeUpload(bind.source()))) {
-      sendAsImage(bind);
+      sendAsImage(bind, mountPoints);
       return;
     }
     try {
-      sendAsConfig(bind);
+      sendAsConfig(bind, mountPoints);
     } catch (UnsendableException unsent) {
       if (unsent.reason != UnsendableException.Cause.TOO_LARGE || !Files.isDirectory(bind.source())
           || !deployed.stored().takesLargeUploads()) {
         throw unsent;
       }
-      sendAsImage(bind);
+      sendAsImage(bind, mountPoints);
     }
   }
 
-  private void sendAsConfig(ProjectBind bind) throws UnsendableException {
+  private void sendAsConfig(ProjectBind bind, Set<Path> mountPoints) throws UnsendableException {
     String name = UploadedFileName.of(project.name(), relative(project, bind.source()), false);
     if (!sent.containsKey(name)) {
-      add(name, SentFile.read(bind.source(), secretFiles), bind);
+      add(name, SentFile.read(bind.source(), mountPoints, secretFiles), bind);
     }
     SentFile file = sent.get(name);
     bind.remove();
     bind.addReference(name, file.isPrivate(), file.isPacked() ? Optional.empty() : Optional.of(file.file()));
   }
 
-  private void sendAsImage(ProjectBind bind) throws UnsendableException {
+  private void sendAsImage(ProjectBind bind, Set<Path> mountPoints) throws UnsendableException {
     Optional<Path> secret = secretFiles.stream().filter(file -> file.startsWith(bind.source())).min(Comparator.naturalOrder());
     if (secret.isPresent()) {
       throw new UnsendableException("is too large to be encrypted, and has the secret " + displayPath(project, secret.get()),
           UnsendableException.Cause.HAS_SECRET);
     }
     if (!uploads.containsKey(bind.source())) {
-      DirectoryUpload upload = DirectoryUpload.read(project.name(), relative(project, bind.source()), bind.source());
+      DirectoryUpload upload =
+          DirectoryUpload.read(project.name(), relative(project, bind.source()), bind.source(), mountPoints);
       if (upload.hasPrivateFiles()) {
         throw new UnsendableException("is too large to be encrypted, and has files that are not world-readable",
             UnsendableException.Cause.HAS_SECRET);
@@ -99,7 +102,7 @@ final class BindSender {
    */
   void sendChanges(ProjectBind bind, Path path, Set<Path> omitted) throws UnsendableException {
     String name = mergedName(path);
-    if (!sent.containsKey(name) && Files.exists(path) && !omitted.contains(path) && !deployed.isOldCopy(path)) {
+    if (examined.add(path) && Files.exists(path) && !omitted.contains(path) && !deployed.isOldCopy(path)) {
       SentFile file = SentFile.toMerge(path, withOwnFiles(path, omitted), secretFiles);
       if (!FileMerge.files(file.file()).isEmpty()) {
         add(name, file, bind);

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Sends a large directory to the manager's Engine, as far as that lacks its files (docs/reference/compose-files/uploads.md).
@@ -32,8 +33,8 @@ import java.util.Map;
 record DirectoryUpload(String path, Upload upload, UploadListing listing, Map<FileBlob, Path> sources, boolean hasPrivateFiles) {
 
   /** @param relative its path below the project's directory */
-  static DirectoryUpload read(String stack, String relative, Path directory) throws UnsendableException {
-    FileTreeReader.Tree tree = FileTreeReader.read(directory, FileTreeReader.Form.LISTING);
+  static DirectoryUpload read(String stack, String relative, Path directory, Set<Path> mountPoints) throws UnsendableException {
+    FileTreeReader.Tree tree = FileTreeReader.read(directory, FileTreeReader.Form.LISTING, mountPoints);
     UploadListing listing = new UploadListing(tree.file());
     tree.requireNoLinkOut();
     if (listing.packed().size() > UploadListing.MAX_PACKED_BYTES) {

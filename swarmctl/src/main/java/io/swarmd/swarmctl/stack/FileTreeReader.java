@@ -19,6 +19,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,6 +30,7 @@ final class FileTreeReader {
 
   private static final int OTHERS_READ = 04;
   private static final int OTHERS_LIST = 05;
+  private static final int DIRECTORY_MODE = 0755;
 
   /** Where the contents of files go, and how many fit. */
   enum Form {
@@ -63,8 +67,9 @@ final class FileTreeReader {
   private final Path root;
   private final Form form;
   private final boolean keepsOwners;
-  /** Relative to the root. */
+  /** Relative to the root, as are the mount points. */
   private final Set<Path> omitted;
+  private final Set<Path> mountPoints;
   private final Map<FileBlob, Path> sources = new HashMap<>();
   private final List<Path> linksOut = new ArrayList<>();
   private boolean isPrivate;
@@ -72,16 +77,21 @@ final class FileTreeReader {
   private int files;
   private long bytes;
 
-  private FileTreeReader(Path root, Form form, boolean keepsOwners, Set<Path> omitted) {
+  private FileTreeReader(Path root, Form form, boolean keepsOwners, Set<Path> omitted, Set<Path> mountPoints) {
     this.root = root;
     this.form = form;
     this.keepsOwners = keepsOwners;
     this.omitted = omitted;
+    this.mountPoints = mountPoints;
   }
 
-  /** World-readable files belong to root, on whichever machine. */
-  static Tree read(Path source, Form form) throws UnsendableException {
-    return read(source, form, false, Set.of());
+  /**
+   * World-readable files belong to root, on whichever machine.
+   *
+   * @param mountPoints become empty directories, also if they are missing
+   */
+  static Tree read(Path source, Form form, Set<Path> mountPoints) throws UnsendableException {
+    return read(source, root -> new FileTreeReader(root, form, false, Set.of(), relative(source, mountPoints)));
   }
 
   /**
@@ -90,12 +100,16 @@ final class FileTreeReader {
    * @param omitted files that are left out, and directories that count as empty
    */
   static Tree withOwners(Path source, Set<Path> omitted) throws UnsendableException {
-    return read(source, Form.PACKED, true, omitted.stream().map(source::relativize).collect(Collectors.toSet()));
+    return read(source, root -> new FileTreeReader(root, Form.PACKED, true, relative(source, omitted), Set.of()));
   }
 
-  private static Tree read(Path source, Form form, boolean keepsOwners, Set<Path> omitted) throws UnsendableException {
+  private static Set<Path> relative(Path source, Set<Path> paths) {
+    return paths.stream().map(source::relativize).collect(Collectors.toSet());
+  }
+
+  private static Tree read(Path source, Function<Path, FileTreeReader> forRoot) throws UnsendableException {
     try {
-      FileTreeReader reader = new FileTreeReader(source.toRealPath(), form, keepsOwners, omitted);
+      FileTreeReader reader = forRoot.apply(source.toRealPath());
       PackedFile file = reader.read(reader.root, 0).build();
       return new Tree(file, Map.copyOf(reader.sources), reader.isPrivate, List.copyOf(reader.linksOut));
     } catch (IOException unreadable) {
@@ -108,6 +122,12 @@ final class FileTreeReader {
       throw tooMany();
     }
     PackedFile.Builder file = PackedFile.newBuilder();
+    if (!mountPoints.isEmpty() && mountPoints.contains(root.relativize(path))) {
+      return file.setFolder(PackedFolder.getDefaultInstance()).setMode(DIRECTORY_MODE);
+    }
+    if (!towardsMountPoints(path).isEmpty() && Files.notExists(path, LinkOption.NOFOLLOW_LINKS)) {
+      return file.setFolder(directory(path, depth)).setMode(DIRECTORY_MODE);
+    }
     BasicFileAttributes found = Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
     if (found.isSymbolicLink()) {
       Path link = Files.readSymbolicLink(path);
@@ -155,15 +175,25 @@ final class FileTreeReader {
   }
 
   private PackedFolder directory(Path path, int depth) throws IOException, UnsendableException {
+    SortedSet<Path> children = new TreeSet<>(towardsMountPoints(path));
+    if (children.isEmpty() || Files.exists(path)) {
+      try (Stream<Path> listed = Files.list(path)) {
+        listed.limit(form.maxEntries).forEach(children::add);
+      }
+    }
     PackedFolder.Builder directory = PackedFolder.newBuilder();
-    try (Stream<Path> listed = Files.list(path)) {
-      for (Path inner : listed.limit(form.maxEntries).sorted().toList()) {
-        if (!isOmitted(inner) || Files.isDirectory(inner, LinkOption.NOFOLLOW_LINKS)) {
-          directory.addFiles(read(inner, depth + 1).setName(PackedFiles.escaped(inner.getFileName())));
-        }
+    for (Path inner : children) {
+      if (!isOmitted(inner) || Files.isDirectory(inner, LinkOption.NOFOLLOW_LINKS)) {
+        directory.addFiles(read(inner, depth + 1).setName(PackedFiles.escaped(inner.getFileName())));
       }
     }
     return directory.build();
+  }
+
+  /** The entries of a directory that are mount points, or contain one. */
+  private List<Path> towardsMountPoints(Path directory) {
+    return mountPoints.stream().map(root::resolve).filter(point -> point.startsWith(directory) && !point.equals(directory))
+        .map(point -> directory.resolve(directory.relativize(point).getName(0))).toList();
   }
 
   private PackedFile.Builder withOwner(PackedFile.Builder file, Path path) throws IOException {

@@ -8,6 +8,7 @@ import io.swarmd.compose.problem.Problem;
 import io.swarmd.compose.project.Project;
 import io.swarmd.compose.project.Storage;
 import io.swarmd.model.container.ContainerSetting;
+import io.swarmd.model.data.SlotVolumes;
 import io.swarmd.model.data.VolumeWriter;
 import io.swarmd.model.files.PackedFiles;
 import java.io.File;
@@ -76,6 +77,19 @@ record ProjectBind(Project project, StackSpecs wanted, String service, Mount mou
 
   Problem problem(String text) {
     return project.problem(text, origin.toArray(String[]::new));
+  }
+
+  /** Adds a read-only mount of a path within this one, unless the service mounts something else in that place. */
+  Optional<ProjectBind> addWithin(Path path) {
+    String target = SlotVolumes.plainPath(mount.getTarget() + "/" + withSlashes(source().relativize(path)));
+    if (VolumeWriter.mounts(wanted.services.get(service)).stream()
+        .anyMatch(other -> SlotVolumes.plainPath(other.getTarget()).equals(target))) {
+      return Optional.empty();
+    }
+    Mount inner = Mount.newBuilder().setType(Mount.Type.BIND).setSource(path.toString()).setTarget(target).setReadonly(true)
+        .build();
+    change(spec -> spec.getTaskBuilder().getContainerBuilder().addMounts(inner));
+    return Optional.of(new ProjectBind(project, wanted, service, inner, origin));
   }
 
   /** Keeps it a bind, of that path on the node. */

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -98,16 +100,28 @@ final class ProjectBinds {
     boolean exists = !Files.notExists(source);
     Optional<Path> onNode = deployed.placeOfReader(bind, data);
     // An upload does not turn into a bind because it has grown or vanished: edits would then be served without a deploy.
-    boolean mayStay = mayUseInPlace.test(source) && (!data.isEmpty() || !deployed.isUploaded(source));
+    boolean mayStay = mayUseInPlace.test(source) && (data.isEmpty() ? !deployed.isUploaded(source)
+        : data.stream().noneMatch(path -> deployed.isVolume(path) || deployed.isElsewhere(path)));
     if (onNode.isPresent() && (!data.isEmpty() || !exists)) {
       keepReader(bind, onNode.get(), data);
     } else if (mayStay && (!data.isEmpty() || !exists)) {
       warnIf(data.isEmpty(), bind, "mounts " + display(source) + ", which does not exist: the task gets an empty directory");
     } else if (exists) {
-      sendCopy(bind, mayStay);
+      SortedSet<Path> directories = dataDirectoriesIn(source);
+      sendCopy(bind, directories, mayStay);
+      directories.forEach(directory -> bind.addWithin(directory).ifPresent(inner -> translateData(inner, directory)));
     } else {
       problems.add(bind.problem("mounts " + display(source) + ", which does not exist: create it, or remove the mount"));
     }
+  }
+
+  /** A copy of the directory would never show what tasks write to these. A mount of the whole project does not need that. */
+  private SortedSet<Path> dataDirectoriesIn(Path directory) {
+    if (directory.equals(project.directory()) || stored.takesNoDirectories()) {
+      return new TreeSet<>();
+    }
+    return within(directory, writable).stream().map(path -> written(path).orElseThrow())
+        .filter(path -> Files.isDirectory(path) || Files.notExists(path)).collect(Collectors.toCollection(TreeSet::new));
   }
 
   private static Set<Path> within(Path directory, Set<Path> paths) {
@@ -145,7 +159,7 @@ final class ProjectBinds {
     } else {
       warnIf(bind.writes(), bind,
           "sends the file " + display(written) + " with the stack, so tasks cannot write it: add :ro, or mount a volume");
-      sendCopy(bind, false);
+      sendCopy(bind, Set.of(), false);
     }
   }
 
@@ -194,12 +208,12 @@ final class ProjectBinds {
     }
   }
 
-  private void sendCopy(ProjectBind bind, boolean mayStay) {
+  private void sendCopy(ProjectBind bind, Set<Path> mountPoints, boolean mayStay) {
     if (!SentFile.isPlain(bind.source()) && staysOnNode(bind)) {
       return;
     }
     try {
-      sender.sendCopy(bind);
+      sender.sendCopy(bind, mountPoints);
     } catch (UnsendableException unsent) {
       if (mayStay && unsent.reason == UnsendableException.Cause.NOT_PLAIN_FILES) {
         warnings.add(bind.problem("mounts " + display(bind.source()) + " from this node, and does not upload it: it "

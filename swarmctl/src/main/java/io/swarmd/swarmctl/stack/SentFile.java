@@ -29,10 +29,11 @@ record SentFile(PackedFile file, ByteString data, boolean isPrivate, boolean isP
   /**
    * Reads a file or a directory that tasks only read.
    *
+   * @param mountPoints paths within it that become empty directories
    * @param secrets files that are private regardless of mode
    */
-  static SentFile read(Path source, Set<Path> secrets) throws UnsendableException {
-    return of(source, FileTreeReader.read(source, FileTreeReader.Form.PACKED), secrets, true);
+  static SentFile read(Path source, Set<Path> mountPoints, Set<Path> secrets) throws UnsendableException {
+    return of(source, FileTreeReader.read(source, FileTreeReader.Form.PACKED, mountPoints), secrets, true);
   }
 
   /**

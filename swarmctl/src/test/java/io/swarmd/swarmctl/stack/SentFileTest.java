@@ -21,7 +21,7 @@ class SentFileTest {
       Path site = Files.createDirectory(zip.getPath("/site"));
       Files.writeString(site.resolve("a b+c.sh"), "true");
 
-      SentFile sent = SentFile.read(site, Set.of());
+      SentFile sent = SentFile.read(site, Set.of(), Set.of());
 
       PackedFile script = PackedFiles.unpack(sent.data()).getFolder().getFiles(0);
       assertThat(PackedFiles.path(script.getName())).hasToString("a b+c.sh");

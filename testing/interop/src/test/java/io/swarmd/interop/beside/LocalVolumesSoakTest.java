@@ -15,6 +15,7 @@ import io.swarmd.testtools.engine.Output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -176,6 +177,18 @@ class LocalVolumesSoakTest {
 
     swarmctl("stack", "rollback", "--to", "1", "shop").orFail();
     awaitConfiguration("1");
+  }
+
+  @Test
+  void readerOfASentDirectorySeesWhatIsWrittenWithinIt() throws IOException {
+    Path file = Path.of(writeProject("laptop", "sent", "volumes: ['./conf:/conf:ro']"));
+    Files.writeString(file, """
+          app: {image: %s, command: [bash, -c, "echo written > /up/rows; exec sleep 1000"], volumes: ['./conf/up:/up']}
+        """.formatted(PythonImage.NAME), StandardOpenOption.APPEND);
+
+    deployFromLaptop(file.toString()).orFail();
+
+    assertThat(rows(awaitConfiguration("sent"), "shop_web", "conf/up")).isEqualTo("written");
   }
 
   private Output sendConfiguration(String content, boolean isPinned) throws IOException {
