@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Needs("mmdebstrap")
 @Timeout(900)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("on-change")
 class InstalledSwarmTest {
 
   /** Private, so that firewalls see plain VXLAN. {@link BareServersTest} has public addresses. */
@@ -210,7 +211,6 @@ class InstalledSwarmTest {
 
   @Test
   @Order(2)
-  @Tag("on-change")
   void checkReportsProblemsAndMachineThenJoinsBehindUfw() {
     PLAIN.install(today);
     PLAIN.run("""
@@ -241,7 +241,6 @@ class InstalledSwarmTest {
 
   @Test
   @Order(3)
-  @Tag("on-change")
   void portsAnswerByIpv6BehindUfwAndDocker() {
     MANAGER.run("ip address add 2001:db8::2/64 dev eth0 nodad");
     WORKER.run("ip address add 2001:db8::3/64 dev eth0 nodad");
@@ -251,7 +250,6 @@ class InstalledSwarmTest {
 
   @Test
   @Order(4)
-  @Tag("on-change")
   void externalDeletionsAreRepairedImmediatelyAndLoggedOnce() {
     String pid = PLAIN.run(PROCESS + "echo $pid");
     for (String deletion : List.of("systemctl restart nftables", "ip link delete swarmd-gw", "ip link set swarmd-gw down",
@@ -289,7 +287,6 @@ class InstalledSwarmTest {
 
   @Test
   @Order(5)
-  @Tag("on-change")
   void containersStayIsolatedWhenAllRulesAreFlushed() {
     String inWeb = "docker -c default exec $(docker -c default ps -q -f name=shop_web) /bin/busybox ";
     String other = WORKER.run("docker -c default exec $(docker -c default ps -q -f name=shop_other) /bin/busybox "
@@ -305,7 +302,6 @@ class InstalledSwarmTest {
 
   @Test
   @Order(6)
-  @Tag("on-change")
   void firewalldNeedsOnlyThePortsOfNodes() {
     PLAIN.run("ufw disable; systemctl enable --now firewalld");
     String closed = PLAIN.attempt("swarmd check").text();
@@ -320,7 +316,6 @@ class InstalledSwarmTest {
 
   @Test
   @Order(7)
-  @Tag("on-change")
   void aRebootStopsTasksWhileTheNetworkIsThereAndCallersLoseNothing() throws IOException {
     withoutLostCalls(() -> each(Machine::reboot, WORKER, PLAIN));
 
@@ -334,7 +329,6 @@ class InstalledSwarmTest {
 
   @Test
   @Order(8)
-  @Tag("on-change")
   void theContextStillWorksWhenSwarmdTakesDockersSocket() {
     WORKER.run("swarmd-docker-socket on");
     WORKER.awaitSuccess("docker info | grep 'Swarm: active'; docker -c default info | grep 'Swarm: active'");
@@ -344,7 +338,6 @@ class InstalledSwarmTest {
 
   @Test
   @Order(9)
-  @Tag("on-change")
   void aPurgeStopsTasksAndLeavesNothing() {
     each(machine -> {
       assertThat(machine.attempt("swarmd clean").text()).contains("swarmd is running on /var/lib/swarmd: stop it first");

@@ -99,6 +99,7 @@ class ImagesBetweenNodesTest {
 
   /** Docker 29 and deployment tools send no digest. */
   @Test
+  @Tag("on-change")
   void tagResolvesToManagersImageAtEachDeploy() {
     Engine engine = machines.engineOf(manager);
     build(manager, "release:1");
@@ -274,6 +275,7 @@ class ImagesBetweenNodesTest {
 
   @Test
   @Tag("images-between-nodes-8")
+  @Tag("on-change")
   void aReferenceWithoutADigestMeansOneImage() {
     Swarmd worker = machines.nodes().getLast();
     build(worker, "tagged:1");
@@ -284,6 +286,7 @@ class ImagesBetweenNodesTest {
 
   @Test
   @Tag("images-between-nodes-10")
+  @Tag("on-change")
   void aTaskWaitsForAnImageThatIsBuiltLater() {
     manager.docker("service", "create", "--detach", "--name", "later", "--stop-grace-period", "0s", "--no-resolve-image",
         "--constraint", "node.hostname==" + machines.nodes().getLast().machine().name(), "registry.invalid/later:1").orFail();

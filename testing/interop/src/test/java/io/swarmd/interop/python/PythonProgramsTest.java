@@ -16,12 +16,14 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each program makes the calls of the library's own tests. The Debian package of the library is {@code python3-docker}. */
 @Timeout(600)
+@Tag("on-change")
 class PythonProgramsTest {
 
   private static final String PYTHON = "/usr/bin/python3";
