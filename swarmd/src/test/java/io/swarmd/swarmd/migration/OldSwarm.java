@@ -13,6 +13,7 @@ import io.swarmd.api.GetNodeRequest;
 import io.swarmd.api.GetResourceRequest;
 import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.Meta;
+import io.swarmd.api.Mount;
 import io.swarmd.api.Network;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
@@ -33,6 +34,8 @@ import io.swarmd.identity.certificate.CertificateAuthority;
 import io.swarmd.identity.certificate.NodeCredentials;
 import io.swarmd.identity.certificate.RootCertificates;
 import io.swarmd.identity.file.StateDirectory;
+import io.swarmd.model.data.Home;
+import io.swarmd.model.data.Sticky;
 import io.swarmd.model.history.ServiceHistory;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.record.InternalResources;
@@ -47,7 +50,9 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A swarm with an object of each old shape. Its service has used up its two restarts, and only its first version has worked. */
 public final class OldSwarm implements ImportedCluster {
@@ -58,6 +63,8 @@ public final class OldSwarm implements ImportedCluster {
   public static final String SERVICE = "old-service";
   public static final String LAST_TASK = SERVICE + "-3";
 
+  private static final String STICKY_SERVICE = "old-sticky-service";
+  private static final String VOLUME = "old-volume";
   private static final Version VERSION = Version.newBuilder().setIndex(1).build();
 
   public final ByteString certificate;
@@ -80,6 +87,20 @@ public final class OldSwarm implements ImportedCluster {
     objects.addAll(List.of(cluster.build(), node.build(), network()));
     objects.add(ServiceHistory.EXTENSION.toBuilder().setMeta(meta(0)).build());
     objects.addAll(service(SERVICE, ""));
+  }
+
+  /** It is stopped, and its slot has a node. Only daemons get it; {@link SlotHomesTest} covers it in a bare store. */
+  private List<Message> stickyService() {
+    ServiceSpec.Builder spec = spec(STICKY_SERVICE, "one").toBuilder();
+    spec.getReplicatedBuilder().setReplicas(0);
+    spec.getAnnotationsBuilder().putLabels(Sticky.LABEL, "true");
+    spec.getTaskBuilder().getContainerBuilder().addMountsBuilder().setType(Mount.Type.VOLUME).setSource(VOLUME).setTarget("/v");
+    Resource.Builder slot = Resource.newBuilder().setId(Home.FORMER_SLOT_KIND + "." + STICKY_SERVICE + ".1").setMeta(meta(0))
+        .setKind(Home.FORMER_SLOT_KIND);
+    slot.getAnnotationsBuilder().setName(slot.getId())
+        .putAllLabels(Map.of("service", STICKY_SERVICE, "slot", "1", "node", NODE, "node-name", NODE));
+    return List.of(Service.newBuilder().setId(STICKY_SERVICE).setMeta(meta(0)).setSpec(spec).setSpecVersion(VERSION).build(),
+        InternalResources.extension(Home.FORMER_SLOT_KIND, "slots").toBuilder().setMeta(meta(0)).build(), slot.build());
   }
 
   private Meta meta(int seconds) {
@@ -151,6 +172,8 @@ public final class OldSwarm implements ImportedCluster {
     Resource history = control.getResource(GetResourceRequest.newBuilder().setResourceId(SERVICE).build()).getResource();
     assertThat(InternalResources.read(Optional.of(history), ServiceVersions.getDefaultInstance()).getPresent().getLastGood())
         .isEqualTo(1);
+    Resource home = control.getResource(GetResourceRequest.newBuilder().setResourceId(Home.id(VOLUME)).build()).getResource();
+    assertThat(Home.of(home).map(Home::nodeId)).contains(NODE);
   }
 
   @Override
@@ -161,7 +184,8 @@ public final class OldSwarm implements ImportedCluster {
   @Override
   public BackupContents read() {
     return new BackupContents(BackupManifest.newBuilder().setVersion(VERSION.getIndex()).build(),
-        objects.stream().map(object -> new Stored(Table.of(object), object)).toList());
+        Stream.concat(objects.stream(), stickyService().stream())
+            .map(object -> new Stored(Table.of(object), object)).toList());
   }
 
   @Override
