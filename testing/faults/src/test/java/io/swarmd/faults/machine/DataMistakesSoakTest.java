@@ -177,8 +177,8 @@ class DataMistakesSoakTest {
           > /run/systemd/system/swarmd.service.d/crash.conf
         systemctl daemon-reload
         systemctl restart swarmd""");
-    // The node is still listed as ready while its daemon starts, so wait for a response from it.
-    MANAGER.awaitSuccess("swarmctl volume ls --local | grep '^" + stack.volume() + " ' | grep -v unknown");
+    // The node is still listed as ready while its daemon starts, or as down if that takes long. Only it can tell the size.
+    MANAGER.awaitSuccess("swarmctl volume ls --local | grep '^" + stack.volume() + " ' | grep MiB");
 
     MANAGER.run("systemd-run -u early-restore swarmctl volume restore --force " + stack.volume());
     try {
