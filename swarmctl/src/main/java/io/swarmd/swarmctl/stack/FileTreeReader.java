@@ -18,8 +18,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -175,7 +175,7 @@ final class FileTreeReader {
   }
 
   private PackedFolder directory(Path path, int depth) throws IOException, UnsendableException {
-    SortedSet<Path> children = new TreeSet<>(towardsMountPoints(path));
+    NavigableSet<Path> children = new TreeSet<>(towardsMountPoints(path));
     if (children.isEmpty() || Files.exists(path)) {
       try (Stream<Path> listed = Files.list(path)) {
         listed.limit(form.maxEntries).forEach(children::add);

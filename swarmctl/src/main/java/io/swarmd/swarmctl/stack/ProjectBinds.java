@@ -13,9 +13,9 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -107,7 +107,7 @@ final class ProjectBinds {
     } else if (mayStay && (!data.isEmpty() || !exists)) {
       warnIf(data.isEmpty(), bind, "mounts " + display(source) + ", which does not exist: the task gets an empty directory");
     } else if (exists) {
-      SortedSet<Path> directories = dataDirectoriesIn(source);
+      NavigableSet<Path> directories = dataDirectoriesIn(source);
       sendCopy(bind, directories, mayStay);
       directories.forEach(directory -> bind.addWithin(directory).ifPresent(inner -> translateData(inner, directory)));
     } else {
@@ -116,7 +116,7 @@ final class ProjectBinds {
   }
 
   /** A copy of the directory would never show what tasks write to these. A mount of the whole project does not need that. */
-  private SortedSet<Path> dataDirectoriesIn(Path directory) {
+  private NavigableSet<Path> dataDirectoriesIn(Path directory) {
     if (directory.equals(project.directory()) || stored.takesNoDirectories()) {
       return new TreeSet<>();
     }
