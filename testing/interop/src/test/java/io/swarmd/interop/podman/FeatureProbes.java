@@ -52,7 +52,7 @@ final class FeatureProbes {
     probes.put("secrets and configs", node ->
         exec(node, "cat /run/secrets/word; cat /page /run/configs/page 2> /dev/null").text().contains("hiddenshown"));
     probes.put("volumes", node ->
-        runs(image(node), node, "touch /kept/file && sleep 1000", "--mount", "source=kept,target=/kept"));
+        runs(image(node), node, "touch /kept/file && sleep 1000", "--mount", "source=kept-" + node + ",target=/kept"));
     probes.put("health checks", node -> !runs(image(node), node, "sleep 1000", "--health-cmd", "exit 1",
         "--health-interval", "500ms", "--health-retries", "1"));
     probes.put("overlay networks, names, virtual IPs", node -> nodes.stream().allMatch(other ->
