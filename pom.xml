@@ -73,6 +73,7 @@
     <protoc-gen-grpc.version>1.83.0</protoc-gen-grpc.version>
     <ratis.version>3.3.0</ratis.version>
     <bouncycastle.version>1.86</bouncycastle.version>
+    <roaring.version>1.6.30</roaring.version>
     <nimbus.version>10.10</nimbus.version>
     <acme4j.version>4.0.0</acme4j.version>
     <conscrypt.version>2.9.0</conscrypt.version>
@@ -264,6 +265,11 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcprov-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.roaringbitmap</groupId>
+        <artifactId>RoaringBitmap</artifactId>
+        <version>${roaring.version}</version>
       </dependency>
       <dependency>
         <groupId>com.nimbusds</groupId>

@@ -23,7 +23,7 @@ class UnfinishedUpgradeTest {
   private final CommandLineFixture line = new CommandLineFixture(new StackBackupsGrpc.StackBackupsImplBase() {
     @Override
     public void planStackRestore(RestoreStackRequest request, StreamObserver<RestoreStackResponse> observer) {
-      observer.onNext(RestoreStackResponse.newBuilder().setRevision(1).build());
+      observer.onNext(RestoreStackResponse.getDefaultInstance());
       observer.onCompleted();
     }
   });

@@ -18,6 +18,7 @@ public final class ExtendedAttributes {
   private static final NativeFunction LIST = new NativeFunction("llistxattr");
   private static final NativeFunction GET = new NativeFunction("lgetxattr");
   private static final NativeFunction SET = new NativeFunction("lsetxattr");
+  private static final NativeFunction REMOVE = new NativeFunction("lremovexattr");
   /** The kernel's limit for a list, and for a value. */
   private static final int MAX_BYTES = 64 << 10;
   private static final int ENOTSUP = 95;
@@ -46,6 +47,13 @@ public final class ExtendedAttributes {
     try (Arena arena = Arena.ofConfined()) {
       int result = SET.call(terminated(path, arena), terminated(name, arena), terminated(value, arena), value.length()).orError();
       SystemCalls.require(result, "set the attribute " + name + " of " + path);
+    }
+  }
+
+  public static void remove(String path, String name) throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      SystemCalls.require(REMOVE.call(terminated(path, arena), terminated(name, arena)).orError(),
+          "remove the attribute " + name + " of " + path);
     }
   }
 

@@ -26,19 +26,29 @@ public final class LockOwner {
   /** restic's own limit. It renews a lock every 5 minutes. */
   private static final Duration EXPIRY = Duration.ofMinutes(30);
 
+  private final String nodeId;
   private final Supplier<Optional<List<String>>> launchers;
   private final Optional<RunRecords> records;
   private volatile Optional<List<String>> launcher = Optional.empty();
 
   LockOwner(Supplier<Optional<List<String>>> launchers, Optional<RunRecords> records) {
+    this("", launchers, records);
+  }
+
+  private LockOwner(String nodeId, Supplier<Optional<List<String>>> launchers, Optional<RunRecords> records) {
+    this.nodeId = nodeId;
     this.launchers = launchers;
     this.records = records;
   }
 
   /** @param workerDirectory {@code worker} in the state directory, the same for the node's manager and its agent */
   public static LockOwner of(String nodeId, Optional<Path> workerDirectory) {
-    return new LockOwner(() -> PrivateHostName.launcher("swarmd-" + nodeId),
+    return new LockOwner(nodeId, () -> PrivateHostName.launcher("swarmd-" + nodeId),
         workerDirectory.map(directory -> new RunRecords(directory.resolve("restic-runs"))));
+  }
+
+  boolean isNode(String id) {
+    return !id.isEmpty() && id.equals(nodeId);
   }
 
   /** The words before restic's command; none if it keeps the machine's name. A failed search may have had a passing cause. */

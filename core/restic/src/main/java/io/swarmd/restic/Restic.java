@@ -2,17 +2,21 @@ package io.swarmd.restic;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.ByteString;
 import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.FolderAnswer;
 import io.swarmd.api.v1.FolderCall;
+import io.swarmd.model.backup.DataSnapshots;
 import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.time.WireTime;
 import java.io.ByteArrayOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +28,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -42,7 +47,7 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
   /** Configurable so that tests are fast. */
   public static final Duration DEFAULT_IDLE_TIMEOUT = Duration.parse(System.getProperty("swarmd.backup.patience", "PT2M"));
 
-  private static final Pattern SAVED = Pattern.compile("snapshot (\\p{XDigit}+) saved");
+  private static final int MAX_FILE_BYTES = 128 << 20;
   private static final DateTimeFormatter TIME_FORMAT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSSSSSS").withZone(ZoneOffset.UTC);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
@@ -99,6 +104,11 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
 
     public Reason reason() {
       return reason;
+    }
+
+    /** Whether restic may have found a snapshot damaged, and was not killed or short of disk space. */
+    public boolean mayBeOfData() {
+      return exitCode == 1 && reason == Reason.OTHER && !FullTarget.isReportedBy(getMessage());
     }
 
     /** Whether a backup has saved what it could read. */
@@ -198,14 +208,93 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
     return new ObjectMapper().readTree(run("stats", "--json", "--no-lock", snapshot)).path("total_size").asLong();
   }
 
-  /** The id of the snapshot in the output of {@code restic backup}. */
-  public static Optional<String> savedSnapshot(ByteArrayOutputStream output) {
-    return SAVED.matcher(output.toString(StandardCharsets.UTF_8)).results().map(found -> found.group(1)).findFirst();
+  /** All snapshots, as {@link DataSnapshots#expand} returns them. */
+  public List<BackupSnapshot> backups() throws IOException {
+    return DataSnapshots.expand(snapshots());
   }
 
-  public void restore(String snapshot, Path directory) throws IOException {
+  /** @param id or its beginning */
+  public boolean hasSnapshot(String id) throws IOException {
+    if (target.getNodeId().isEmpty()) {
+      return run("list", "snapshots", "--no-lock", "--quiet").lines().anyMatch(line -> line.startsWith(id));
+    }
+    // The names of its files are the ids, and restic would need half a second for its key.
+    FolderAnswer listed = callNode(FolderCall.newBuilder().setAction(FolderCall.Action.LIST).setPath("snapshots")
+        .setAfter(id.substring(0, id.length() - 1)).build());
+    return listed.getFilesList().stream().anyMatch(file -> file.getName().startsWith(id));
+  }
+
+  /** Reads a small file at the top of a snapshot. Takes no lock. */
+  public ByteString file(String snapshot, String name) throws IOException {
+    ByteString.Output content = ByteString.newOutput();
+    run(Path.of("/"), new FilterOutputStream(content) {
+      @Override
+      public void write(byte[] bytes, int offset, int length) throws IOException {
+        if (content.size() > MAX_FILE_BYTES) {
+          throw new IOException("the file " + name + " of the backup is too large");
+        }
+        content.write(bytes, offset, length);
+      }
+    }, List.of("dump", "--quiet", "--no-lock", snapshot, "/" + name));
+    return content.toByteString();
+  }
+
+  /** The options of {@code restic backup} that give a snapshot this host and these tags. */
+  public static List<String> options(BackupSnapshot snapshot) {
+    return Stream.concat(Stream.of("--host=" + snapshot.getHost()), snapshot.getTagsList().stream().map(tag -> "--tag=" + tag))
+        .toList();
+  }
+
+  /** @param unread why some files are missing from the snapshot */
+  public record Upload(String snapshot, Optional<Failure> unread) {}
+
+  /**
+   * Backs up the contents of a directory, in which only restic sees other files and directories mounted. This needs root.
+   *
+   * @param mounts by the names that they get
+   * @param progress takes texts such as "40% of 2.000 GiB"
+   */
+  public Upload backUp(Path directory, Map<String, Path> mounts, List<String> options, Consumer<String> progress)
+      throws IOException {
+    List<String> launcher = new ArrayList<>(List.of("unshare", "--mount", "sh", "-c",
+        "while [ \"$1\" != -- ]; do mount --rbind \"$1\" \"./$2\" || exit 1; shift 2; done; shift; exec \"$@\"", "sh"));
+    for (Map.Entry<String, Path> mount : mounts.entrySet()) {
+      if (Files.isDirectory(mount.getValue())) {
+        Files.createDirectory(directory.resolve(mount.getKey()));
+      } else {
+        Files.createFile(directory.resolve(mount.getKey()));
+      }
+      launcher.addAll(List.of(mount.getValue().toString(), mount.getKey()));
+    }
+    launcher.add("--");
+    BackupOutput output = new BackupOutput(progress);
+    try {
+      retryWhileLocked(() -> {
+        ProcessBuilder builder = builder(Stream.concat(Stream.of("backup", "."), options.stream()).toList());
+        builder.directory(directory.toFile()).command().addAll(0, launcher);
+        // Too few bytes to count as transferred data.
+        builder.environment().put("RESTIC_PROGRESS_FPS", "0.2");
+        new ResticProcess(this, builder).run(Optional.empty(), output);
+        return output;
+      });
+    } catch (Failure failure) {
+      if (!failure.isIncomplete()) {
+        throw failure;
+      }
+      return new Upload(output.snapshot().orElseThrow(() -> failure), Optional.of(failure));
+    }
+    return new Upload(output.snapshot().orElseThrow(() -> new IOException("restic reported no snapshot")), Optional.empty());
+  }
+
+  public static boolean restoresSparseFiles() throws IOException {
+    return ResticVersion.require().restoresSparseFiles();
+  }
+
+  /** @param paths the entries at the top of the snapshot to restore; none for all */
+  public void restore(String snapshot, List<String> paths, Path directory) throws IOException {
     List<String> arguments = new ArrayList<>(List.of("restore", snapshot, "--quiet", "--verify", "--target=" + directory));
-    if (ResticVersion.require().restoresSparseFiles()) {
+    paths.forEach(path -> arguments.add("--include=/" + path));
+    if (restoresSparseFiles()) {
       arguments.add("--sparse");
     }
     read(OutputStream.nullOutputStream(), arguments);
@@ -238,28 +327,15 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
 
   /** Runs in a directory, retrying while another restic has locked the repository. */
   public void run(Path directory, OutputStream output, List<String> arguments) throws IOException {
-    run(List.of(), directory, output, arguments);
-  }
-
-  /** The same with a bind mount that only restic sees. This needs root. */
-  public void runWithMount(Path source, Path mountPoint, Path directory, OutputStream output, List<String> arguments)
-      throws IOException {
-    run(List.of("unshare", "--mount", "sh", "-c", "mount --rbind \"$0\" \"$1\" && shift && exec \"$@\"", source.toString(),
-        mountPoint.toString()), directory, output, arguments);
+    retryWhileLocked(() -> {
+      new ResticProcess(this, builder(arguments).directory(directory.toFile())).run(Optional.empty(), output);
+      return output;
+    });
   }
 
   /** The option of {@code restic backup} that dates the snapshot. */
   public static String timeOption(Instant time) {
     return "--time=" + TIME_FORMAT.format(time);
-  }
-
-  private void run(List<String> launcher, Path directory, OutputStream output, List<String> arguments) throws IOException {
-    retryWhileLocked(() -> {
-      ProcessBuilder builder = builder(arguments).directory(directory.toFile());
-      builder.command().addAll(0, launcher);
-      new ResticProcess(this, builder).run(Optional.empty(), output);
-      return output;
-    });
   }
 
   /** Returns the standard output, and fails if the repository is locked. */
@@ -321,9 +397,9 @@ public record Restic(BackupTarget target, Duration idleTimeout, Directories dire
   public String save(String file, Input input, String... options) throws IOException {
     List<String> arguments = new ArrayList<>(List.of("backup", "--stdin", "--stdin-filename", file));
     arguments.addAll(List.of(options));
-    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    BackupOutput output = new BackupOutput(_ -> { });
     new ResticProcess(this, builder(arguments)).run(Optional.of(input), output);
-    return savedSnapshot(output).orElseThrow(() -> new IOException("restic reported no snapshot"));
+    return output.snapshot().orElseThrow(() -> new IOException("restic reported no snapshot"));
   }
 
   /** Other users of the machine can read a command line, but not the environment. */

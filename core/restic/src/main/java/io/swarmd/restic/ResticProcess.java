@@ -1,5 +1,6 @@
 package io.swarmd.restic;
 
+import io.swarmd.model.backup.TargetSecrets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -76,7 +77,9 @@ final class ResticProcess {
   }
 
   private void runOnTarget(Optional<Restic.Input> input, OutputStream output) throws IOException {
-    if (restic.target().getNodeId().isEmpty()) {
+    Optional<Path> own = ownDirectory();
+    own.ifPresent(path -> builder.environment().put("RESTIC_REPOSITORY", "local:" + path));
+    if (restic.target().getNodeId().isEmpty() || own.isPresent()) {
       runGuarded(input, output);
       return;
     }
@@ -90,6 +93,15 @@ final class ResticProcess {
             .orElse(failure);
       }
     }
+  }
+
+  /** A repository on this node needs no manager in between. A missing one is left to the proxy, which checks where it may be. */
+  private Optional<Path> ownDirectory() {
+    if (!restic.owner().isNode(restic.target().getNodeId())) {
+      return Optional.empty();
+    }
+    return TargetSecrets.directory(restic.target()).map(directory -> Path.of(directory.path()))
+        .filter(path -> Files.isRegularFile(path.resolve("config")));
   }
 
   private void runGuarded(Optional<Restic.Input> input, OutputStream output) throws IOException {
@@ -308,6 +320,9 @@ final class ResticProcess {
   private void requireSuccess(int exitCode) throws IOException {
     if (abortReason.isPresent()) {
       throw new IOException(abortReason.get());
+    }
+    if (exitCode != 0 && builder.command().contains("backup") && FullTarget.isReportedBy(errorSummary())) {
+      throw new IOException("target " + restic.target().getName() + " is full: " + errorSummary());
     }
     if (exitCode != 0) {
       throw new Restic.Failure("target " + restic.target().getName() + ": " + failureMessage(exitCode), exitCode,

@@ -7,7 +7,6 @@ import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.FolderAnswer;
 import io.swarmd.api.v1.FolderCall;
 import io.swarmd.testtools.Needs;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +49,7 @@ class LiveBackupTest {
     Restic restic = new Restic(BackupTarget.newBuilder().setNodeId("n1").setPassword("hush").build(), (_, call) -> serve(call));
     restic.run("init");
 
-    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    BackupOutput output = new BackupOutput(_ -> { });
     try {
       restic.run(volume.getParent(), output,
           List.of("backup", volume.getFileName().toString(), "--pack-size=4", "--option=rest.connections=1"));
@@ -58,7 +57,7 @@ class LiveBackupTest {
     } catch (Restic.Failure failure) {
       assertThat(failure.onlyFilesVanished()).as(failure.getMessage()).isTrue();
     }
-    assertThat(restic.measure(Restic.savedSnapshot(output).orElseThrow())).isEqualTo(40L * noise.length);
+    assertThat(restic.measure(output.snapshot().orElseThrow())).isEqualTo(40L * noise.length);
   }
 
   /** A repository that rejects its first upload of data, and deletes the temporary file at that moment. */

@@ -21,6 +21,7 @@ import io.swarmd.api.VolumePublishStatus;
 import io.swarmd.api.VolumeSecret;
 import io.swarmd.model.access.RenewedLogins;
 import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.backup.BackupOperations;
 import io.swarmd.model.data.Home;
 import io.swarmd.model.data.PlacementGroup;
 import io.swarmd.model.data.Renames;
@@ -129,6 +130,10 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
   public static final Index<Resource> HOME_BY_NODE = new Index<>(Table.RESOURCE, "home",
       r -> Home.of(r).map(home -> unlessEmpty(home.nodeId())).orElse(List.of()));
 
+  /** The backups, restores and tests in progress, by {@link BackupOperations#keys}. */
+  public static final Index<Resource> OPERATION_BY_SUBJECT = new Index<>(Table.RESOURCE, "subject",
+      r -> BackupOperations.of(r).map(BackupOperations::keys).orElse(List.of()));
+
   public static final Index<Volume> VOLUME_BY_SECRET = new Index<>(Table.VOLUME, "secret",
       v -> keys(v.getSpec().getSecretsList(), VolumeSecret::getSecret));
   /** Former secrets by the name they had; see {@link Table#isFormer}. Keys are made by {@link #nameKey}. */
@@ -165,7 +170,8 @@ public record Index<T extends Message>(Table<T> table, String name, Function<T, 
       FORMER_CONFIG, SECRET_BY_REGISTRY, SERVICE_BY_PORT, NODE_BY_ROLE, HISTORY_BY_DEPENDENCY, SERVICE_BY_ROUTE,
       SERVICE_BY_STACK, SERVICE_BY_GROUP, LOGIN_BY_USER,
       SERVICE_BY_BACKUP, UNREADABLE_RESOURCE, UNREADABLE_SECRET, SERVICE_BY_MOUNT, TASK_BY_WRITABLE_MOUNT,
-      SERVICE_BY_VOLUME_PATTERN, HOME_BY_VOLUME_PATTERN, HOME_BY_NODE, LEAVING_TASK_BY_SERVICE);
+      SERVICE_BY_VOLUME_PATTERN, HOME_BY_VOLUME_PATTERN, HOME_BY_NODE, LEAVING_TASK_BY_SERVICE,
+      OPERATION_BY_SUBJECT);
 
   /**
    * The key of a slot in {@link #TASK_BY_SLOT}: service and node, or service and slot number for slots that are not tied to a

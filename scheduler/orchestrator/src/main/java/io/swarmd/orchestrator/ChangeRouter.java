@@ -6,12 +6,14 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus.UpdateState;
+import io.swarmd.model.backup.BackupOperations;
 import io.swarmd.model.defaults.SafeDefaults;
 import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.route.RouteProxy;
 import io.swarmd.model.service.ServiceMode;
+import io.swarmd.model.service.Stack;
 import io.swarmd.model.task.Slot;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.orchestrator.data.StickyPlan;
@@ -26,6 +28,7 @@ import io.swarmd.store.Change;
 import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.access.Teams;
+import io.swarmd.store.backup.VolumeRuns;
 import io.swarmd.store.route.LastProxy;
 import java.time.Instant;
 import java.util.Optional;
@@ -97,7 +100,7 @@ final class ChangeRouter {
     if (RouteProxy.isOpen(task)) {
       checkDrainedProxies(view);
     }
-    if (StickyPlan.empties(task, change, view)) {
+    if (StickyPlan.empties(task, change, view) || isStoppedByRestore(task, change, view)) {
       work().wantService(task.getServiceId());
     }
     boolean ended = TaskStates.terminal(task) || !TaskStates.wanted(task);
@@ -105,6 +108,12 @@ final class ChangeRouter {
       // The job may now start another task, or a service that has no schedule any more its own.
       work().wantService(task.getServiceId());
     }
+  }
+
+  /** A restore stops all tasks of its stack, and the scheduler holds their successors. */
+  private static boolean isStoppedByRestore(Task task, Change<?> change, StoreView view) {
+    return !TaskStates.wanted(task) && change.wasOrIs(Task.class, TaskStates::wanted)
+        && VolumeRuns.ofStack(Stack.of(task.getServiceAnnotations()), view).stream().anyMatch(BackupOperations::holdsStack);
   }
 
   private static boolean leftItsNode(Task task, Change<?> change) {

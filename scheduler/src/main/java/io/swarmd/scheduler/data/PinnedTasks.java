@@ -5,6 +5,8 @@ import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.Team;
+import io.swarmd.model.backup.BackupOperations;
+import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.data.Home;
 import io.swarmd.model.data.PlacementGroup;
 import io.swarmd.model.data.Replica;
@@ -20,6 +22,7 @@ import io.swarmd.store.Change;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.backup.VolumeRuns;
 import io.swarmd.store.data.GroupNodes;
 import io.swarmd.store.data.Homes;
 import io.swarmd.store.data.MissingHome;
@@ -110,6 +113,8 @@ public final class PinnedTasks {
       }
       case Resource resource -> {
         touch(resource.getId());
+        BackupOperations.of(resource).map(BackupOperations::names).orElse(List.of())
+            .forEach(name -> touch(VolumeBackup.id(name)));
         Home.of(resource).flatMap(home -> Replica.in(home.name())).ifPresent(replica -> touch(replica.toString()));
       }
       case Node node -> {
@@ -147,7 +152,7 @@ public final class PinnedTasks {
   /** Adds the task if it may have data on a node, and returns whether it did. A volume may get its home while the task waits. */
   public boolean add(Task task, StoreView view) {
     boolean isFree = Homes.namesOf(task, view).isEmpty() && PlacementGroup.key(task).isEmpty()
-        && MissingHome.lastWithAnonymousVolumes(task, view).isEmpty();
+        && MissingHome.lastWithAnonymousVolumes(task, view).isEmpty() && VolumeRuns.hold(task, view).isEmpty();
     if (!modes.containsKey(task.getServiceId()) && (isFree || view.get(Table.SERVICE, task.getServiceId()).isEmpty())) {
       return false;
     }

@@ -6,6 +6,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
+import io.swarmd.model.backup.BackupOperations;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.container.SharedNamespace;
 import io.swarmd.model.data.Home;
@@ -74,7 +75,7 @@ final class TaskData {
     Set<String> ids = new LinkedHashSet<>();
     Stream.concat(Homes.mountedBy(task).stream(), all.stream().map(Home::name))
         .forEach(name -> ids.addAll(List.of(Home.id(name), VolumeBackup.id(name))));
-    VolumeRuns.of(task, view).forEach(state -> ids.add(VolumeBackup.id(state.getVolume())));
+    VolumeRuns.of(task, view).forEach(operation -> ids.add(BackupOperations.resourceId(operation.getId())));
     homes.forEach(home -> ids.addAll(List.of(home.nodeId(), home.nodeName(), home.movesTo())));
     return ids;
   }
@@ -86,9 +87,7 @@ final class TaskData {
     if (unreadable.isPresent()) {
       return new Destination.Absent("", TaskReason.other(UnreadableRecordException.message(unreadable.get())));
     }
-    return VolumeRuns.of(task, view).filter(state -> VolumeBackup.holdsTasks(state.getRun())).findFirst()
-        .<Destination>map(state -> new Destination.Absent("", VolumeBackup.heldReason(state)))
-        .orElseGet(this::unlessHeld);
+    return VolumeRuns.hold(task, view).<Destination>map(reason -> new Destination.Absent("", reason)).orElseGet(this::unlessHeld);
   }
 
   /** Nodes find the owner by its name alone. The group ensures that it belongs to the same stack. */

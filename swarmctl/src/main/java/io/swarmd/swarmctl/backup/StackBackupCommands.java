@@ -1,18 +1,17 @@
 package io.swarmd.swarmctl.backup;
 
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.swarmd.api.v1.BackUpStackRequest;
 import io.swarmd.api.v1.BackUpStackResponse;
 import io.swarmd.api.v1.DataProtection;
 import io.swarmd.api.v1.ListStackDataRequest;
 import io.swarmd.api.v1.SetBackupPolicyRequest;
-import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.BackupPolicies;
 import io.swarmd.model.backup.RestoreTests;
-import io.swarmd.model.data.VolumeNames;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
-import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.InterruptNotice;
 import io.swarmd.swarmctl.command.Invocation;
@@ -24,7 +23,7 @@ import io.swarmd.swarmctl.volume.VolumeRunWatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** The commands for the backups of whole stacks (docs/services/stack-backups.md). */
@@ -120,21 +119,21 @@ public final class StackBackupCommands {
   }
 
   private static void backUp(Invocation in) {
-    List<String> failures = awaitAll(in, in.stackBackups()::backUpStack, VolumeRunWatch::awaitBackup);
+    List<String> failures = new ArrayList<>(await(in, in.stackBackups()::backUpStack, VolumeRunWatch::awaitBackup));
     for (DataProtection image : awaitImages(in)) {
-      if (image.hasBackupTime()) {
+      if (image.hasBackupTime() || image.getIsUnsafe()) {
         in.out().println("image " + image.getName() + " is backed up to " + image.getBackupTarget());
       } else {
         failures.add("image " + image.getName() + ": " + image.getNote());
       }
     }
-    failIfAny(failures);
+    VolumeRunWatch.failIfAny(failures);
   }
 
   /** Managers back them up by themselves, once the stack's backups are on. */
   private static List<DataProtection> awaitImages(Invocation in) {
     for (; ; in.sleep(POLL_INTERVAL)) {
-      List<DataProtection> images = Retry.call(in, () -> data(in)).stream().filter(DataProtection::getIsImage).toList();
+      List<DataProtection> images = dataUnlessRemoved(in).stream().filter(DataProtection::getIsImage).toList();
       if (images.stream().noneMatch(DataProtection::getIsPending)) {
         return images;
       }
@@ -142,36 +141,31 @@ public final class StackBackupCommands {
   }
 
   static Command test() {
-    return Command.of("test", "Restore a stack's latest backups on the side, and start its services on them", "<stack>",
+    return Command.of("test", "Restore a stack's latest backup on the side, and start its services on it", "<stack>",
         ArgumentRule.one("stack name missing", "test command takes exactly 1 stack"), List.of(TARGET),
-        in -> failIfAny(awaitAll(in, in.stackBackups()::testStackBackups, VolumeRunWatch::awaitTest)));
+        in -> VolumeRunWatch.failIfAny(await(in, in.stackBackups()::testStackBackups, VolumeRunWatch::awaitTest)));
   }
 
-  private interface Watch {
-    void await(Invocation in, String volume, VolumeRun begun);
+  /** The stack may be removed during its backup. */
+  private static List<DataProtection> dataUnlessRemoved(Invocation in) {
+    try {
+      return Retry.call(in, () -> data(in));
+    } catch (StatusRuntimeException failure) {
+      if (failure.getStatus().getCode() != Status.Code.NOT_FOUND) {
+        throw failure;
+      }
+      return List.of();
+    }
   }
 
   /** Returns the failures. */
-  private static List<String> awaitAll(Invocation in, Function<BackUpStackRequest, BackUpStackResponse> start, Watch watch) {
+  private static List<String> await(Invocation in, Function<BackUpStackRequest, BackUpStackResponse> start,
+      BiFunction<Invocation, String, List<String>> watch) {
     BackUpStackRequest request = BackUpStackRequest.newBuilder().setStack(stack(in)).setTarget(in.text(TARGET.name())).build();
     BackUpStackResponse begun = start.apply(request);
     in.warn(begun.getWarningsList());
-    List<String> failures = new ArrayList<>();
     try (InterruptNotice _ = new InterruptNotice(in, "No longer waiting: managers continue; see 'swarmctl volume ls'")) {
-      new TreeMap<>(begun.getRunsMap()).forEach((volume, run) -> {
-        try {
-          watch.await(in, volume, run);
-        } catch (CommandException failure) {
-          failures.add(VolumeNames.describe(volume) + ": " + failure.getMessage());
-        }
-      });
-    }
-    return failures;
-  }
-
-  private static void failIfAny(List<String> failures) {
-    if (!failures.isEmpty()) {
-      throw new CommandException(String.join("\n", failures));
+      return begun.getRunsMap().values().stream().findAny().map(run -> watch.apply(in, run.getId())).orElse(List.of());
     }
   }
 }

@@ -11,6 +11,7 @@ import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.status.StatusRules;
 import io.swarmd.model.visibility.VisibleFields;
+import io.swarmd.swarmctl.backup.RestorePointsCommand;
 import io.swarmd.swarmctl.backup.StackBackupCommands;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
@@ -103,7 +104,8 @@ public final class StackCommands {
                 REGISTRY_AUTH), RevisionProgress.FLAGS),
             in -> ComposeFiles.deploy(in))
             .alias("up"),
-        StackBackupCommands.backup(), StackRestoreCommand.command(),
+        StackBackupCommands.backup(), RestorePointsCommand.command(),
+        StackRestoreCommand.command(),
         Command.of("config", "Print the merged Compose files in long form", "",
             ArgumentRule.none("config command takes no arguments"), List.of(FILES, PROFILES, ENV_FILES),
             in -> ComposeFiles.print(in)),

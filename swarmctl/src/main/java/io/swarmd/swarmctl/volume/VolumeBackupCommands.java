@@ -4,6 +4,7 @@ import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.ListVolumeBackupsResponse;
 import io.swarmd.api.v1.VolumeBackupRequest;
 import io.swarmd.api.v1.VolumeRun;
+import io.swarmd.model.backup.BackupOperations;
 import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.resource.Amounts;
@@ -58,7 +59,7 @@ final class VolumeBackupCommands {
     return Command.of("backup", "Back up a local volume now, and wait for completion", "<volume name>", ONE, List.of(TARGET),
         in -> {
           VolumeRun run = in.volumeBackups().backUpVolume(request(in).setTarget(in.text(TARGET.name())).build());
-          VolumeRunWatch.awaitBackup(in, in.argument(), run);
+          VolumeRunWatch.failIfAny(VolumeRunWatch.awaitBackup(in, run.getId()));
         });
   }
 
@@ -73,7 +74,7 @@ final class VolumeBackupCommands {
   static Command cancel() {
     return Command.of("cancel", "Cancel the backup or restore of a local volume", "<volume name>", ONE, List.of(), in -> {
       VolumeRun run = in.volumeBackups().cancelVolumeRun(request(in).build());
-      VolumeRun ended = VolumeRunWatch.result(VolumeRunWatch.awaitEnd(in, in.argument(), run), run);
+      VolumeRun ended = BackupOperations.part(VolumeRunWatch.awaitEnd(in, run.getId()), in.argument()).orElseThrow().getRun();
       String subject = "the " + VolumeBackup.kind(run) + " of volume " + in.argument();
       if (ended.getError().isEmpty()) {
         throw new CommandException(subject + " completed before it could be cancelled");

@@ -12,7 +12,6 @@ import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.ListVolumeBackupsResponse;
 import io.swarmd.api.v1.LocalVolume;
 import io.swarmd.api.v1.VolumeBackupRequest;
-import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.backup.VolumeBackup;
@@ -99,6 +98,7 @@ final class VolumeRestoreCommand {
     ListVolumeBackupsResponse all = list(in, request);
     BackupSnapshot snapshot = choose(all, at).orElseThrow(() -> new CommandException("target " + all.getTarget() + " has no "
         + (all.getSnapshotsCount() == 0 ? "" : "such ") + "backup of volume " + source));
+    in.warn(testWarnings(snapshot, all, at.isEmpty()));
     if (isForeign(snapshot, all)) {
       in.warn(List.of("this backup is from another swarm, " + SnapshotTags.swarm(snapshot)));
     }
@@ -108,6 +108,15 @@ final class VolumeRestoreCommand {
     } else {
       restoreFiles(in, request, snapshot);
     }
+  }
+
+  private static List<String> testWarnings(BackupSnapshot chosen, ListVolumeBackupsResponse all, boolean isDefault) {
+    if (SnapshotTags.hasFailedTest(chosen)) {
+      return List.of("this backup has failed its restore test");
+    }
+    boolean passesOver = isDefault && all.getSnapshotsList().stream()
+        .anyMatch(other -> SnapshotTags.hasFailedTest(other) && time(other).isAfter(time(chosen)));
+    return passesOver ? List.of("there are later backups, but a restore test has failed since this one") : List.of();
   }
 
   private static void restoreFiles(Invocation in, VolumeBackupRequest.Builder request, BackupSnapshot snapshot) {
@@ -123,17 +132,16 @@ final class VolumeRestoreCommand {
           + (snapshot.hasSize() ? " (" + Amounts.bytes(snapshot.getSize()) + ")" : "") + ". The current files are kept for a day."
           + node.flatMap(chosen -> present.map(volume -> homeMoveNotice(volume, chosen))).orElse(""), "nothing was restored");
     }
-    VolumeBackupState state =
-        VolumeRunWatch.awaitSuccess(in, in.argument(), in.volumeBackups().restoreVolume(request.build()));
-    in.out().println(restored(in, state) + " was restored from the backup of " + time(snapshot));
-    if (VolumeBackup.canUndo(state)) {
+    VolumeRun ended = VolumeRunWatch.awaitSuccess(in, in.volumeBackups().restoreVolume(request.build()));
+    in.out().println(restored(in, ended) + " was restored from the backup of " + time(snapshot));
+    if (VolumeBackup.canUndo(in.volumeBackups().getVolumeBackup(request.build()))) {
       in.err().println("The previous files are kept for a day: \"swarmctl volume restore --undo " + in.argument()
           + "\" puts them back.");
     }
   }
 
-  private static String restored(Invocation in, VolumeBackupState state) {
-    return VolumeNames.describe(in.argument()) + " on " + new Names(in).node(state.getLastRestore().getNodeId());
+  private static String restored(Invocation in, VolumeRun run) {
+    return VolumeNames.describe(in.argument()) + " on " + new Names(in).node(run.getNodeId());
   }
 
   /** The end of the prompt; empty if the home does not change. */
@@ -171,6 +179,6 @@ final class VolumeRestoreCommand {
         + ", and puts back its files from " + (in.given(FROM.name()) ? in.text(FROM.name()) : "before the last restore")
         + ". The current files are kept for a day.", "nothing was changed");
     VolumeRun run = in.volumeBackups().undoVolumeRestore(request(in).setSourceVolume(in.text(FROM.name())).build());
-    in.out().println(restored(in, VolumeRunWatch.awaitSuccess(in, in.argument(), run)) + " has its previous files again");
+    in.out().println(restored(in, VolumeRunWatch.awaitSuccess(in, run)) + " has its previous files again");
   }
 }

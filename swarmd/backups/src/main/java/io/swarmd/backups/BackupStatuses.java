@@ -32,7 +32,7 @@ final class BackupStatuses {
   /** Members see those of their volumes, and viewers see no reasons. */
   static Stream<ObjectStatus> of(StoreView visible, Instant now) {
     return Stream.concat(Stream.concat(ofSwarm(visible, now), ofImages(visible)),
-        BackedUpVolumes.resources(visible).stream().flatMap(resource -> VolumeBackup.of(resource).stream())
+        BackedUpVolumes.states(visible).stream()
             .flatMap(state -> ofVolume(state, visible, now)
                 .map(status -> LocalVolumeStatuses.named(state.getVolume(), status, visible)).stream()));
   }

@@ -9,14 +9,15 @@ import io.swarmd.backups.swarm.BackupKeepers;
 import io.swarmd.backups.swarm.SwarmBackups;
 import io.swarmd.backups.swarm.SwarmBackupsService;
 import io.swarmd.backups.target.BackupTargetsService;
+import io.swarmd.backups.volume.BackupLoop;
 import io.swarmd.backups.volume.BackupNodes;
+import io.swarmd.backups.volume.Repositories;
 import io.swarmd.backups.volume.RpcBackupNodes;
-import io.swarmd.backups.volume.SnapshotLister;
 import io.swarmd.backups.volume.StackBackupsService;
 import io.swarmd.backups.volume.TargetDirectoriesService;
-import io.swarmd.backups.volume.VolumeBackups;
 import io.swarmd.backups.volume.VolumeBackupsService;
 import io.swarmd.controlapi.call.ManagerContext;
+import io.swarmd.controlapi.data.RevisionRestorer;
 import io.swarmd.dispatcher.connection.NodeRpc;
 import io.swarmd.leader.LeaderLoop;
 import io.swarmd.leader.ManagerFeature;
@@ -39,26 +40,32 @@ import java.util.stream.Stream;
  * Backups of volumes and of the swarm's state.
  *
  * @param directories reaches the targets that are directories on nodes
+ * @param revisions brings the services of a restored stack
  * @param secrets generates the restore key
  * @param owner of the locks that this manager takes in repositories
  */
 public record BackupsFeature(BackupNodes nodes, BackupKeepers keepers, Optional<TargetDirectoriesService> directories,
-    SecureRandom secrets, LockOwner owner) implements ManagerFeature {
+    Repositories repositories, RevisionRestorer revisions, SecureRandom secrets, LockOwner owner) implements ManagerFeature {
 
   /** For a swarm in memory, which cannot store backups. */
   public static BackupsFeature withoutStorage() {
-    return inability(BackupNodes.NONE, BackupKeepers.NONE, new SecureRandom());
+    return simulated(BackupNodes.NONE, Repositories.NONE, BackupKeepers.NONE, new SecureRandom());
   }
 
-  /** For a simulated swarm. */
-  public static BackupsFeature inability(BackupNodes nodes, BackupKeepers keepers, SecureRandom secrets) {
-    return new BackupsFeature(nodes, keepers, Optional.empty(), secrets, LockOwner.NONE);
+  public static BackupsFeature simulated(BackupNodes nodes, Repositories repositories, BackupKeepers keepers,
+      SecureRandom secrets) {
+    return new BackupsFeature(nodes, keepers, Optional.empty(), repositories, RevisionRestorer.NONE, secrets, LockOwner.NONE);
   }
 
   public static BackupsFeature over(NodeRpc rpc, Store store, Function<ManagerGroup.Member, BackupBlockingStub> managers,
       LockOwner owner) {
-    return new BackupsFeature(new RpcBackupNodes(rpc), BackupKeepers.over(managers),
-        Optional.of(new TargetDirectoriesService(store, rpc)), new SecureRandom(), owner);
+    TargetDirectoriesService directories = new TargetDirectoriesService(store, rpc);
+    return new BackupsFeature(new RpcBackupNodes(rpc), BackupKeepers.over(managers), Optional.of(directories),
+        Repositories.withRestic(directories::call, owner), RevisionRestorer.NONE, new SecureRandom(), owner);
+  }
+
+  public BackupsFeature restoringWith(RevisionRestorer restorer) {
+    return new BackupsFeature(nodes, keepers, directories, repositories, restorer, secrets, owner);
   }
 
   /** The backups of images, which need what the leader knows about their copies. */
@@ -80,7 +87,8 @@ public record BackupsFeature(BackupNodes nodes, BackupKeepers keepers, Optional<
 
   @Override
   public List<LeaderLoop> loops(Environment environment, ManagerGroup managers) {
-    return List.of(new LeaderLoop("volume-backups", environment, () -> new VolumeBackups(nodes)),
+    BackupLoop.Parts parts = new BackupLoop.Parts(nodes, repositories, revisions, secrets);
+    return List.of(new LeaderLoop(BackupLoop.NAME, environment, () -> new BackupLoop(parts)),
         new LeaderLoop("swarm-backups", environment, () -> new SwarmBackups(managers, keepers, secrets)));
   }
 
@@ -88,8 +96,8 @@ public record BackupsFeature(BackupNodes nodes, BackupKeepers keepers, Optional<
   public List<BindableService> services(ManagerContext manager) {
     return Stream.<BindableService>concat(directories.stream(), Stream.of(
         new BackupTargetsService(manager, directoryCalls(), owner),
-        new VolumeBackupsService(manager, SnapshotLister.withRestic(directoryCalls()), this::restic),
-        new StackBackupsService(manager, SnapshotLister.withRestic(directoryCalls())),
+        new VolumeBackupsService(manager, repositories, this::restic),
+        new StackBackupsService(manager, repositories),
         new SwarmBackupsService(manager))).toList();
   }
 

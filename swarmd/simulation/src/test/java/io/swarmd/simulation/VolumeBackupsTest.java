@@ -9,6 +9,7 @@ import io.swarmd.api.Mount;
 import io.swarmd.api.Node;
 import io.swarmd.api.NodeDescription;
 import io.swarmd.api.RemoveNodeRequest;
+import io.swarmd.api.RemoveServiceRequest;
 import io.swarmd.api.RestartPolicy;
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
@@ -27,6 +28,7 @@ import io.swarmd.api.v1.VolumeRun.Step;
 import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.backups.BackupsFeature;
 import io.swarmd.backups.volume.BackedUpVolumes;
+import io.swarmd.backups.volume.EarlierRuns;
 import io.swarmd.backups.volume.VolumeBackupsService;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.backup.BackupLabels;
@@ -45,6 +47,8 @@ import io.swarmd.simulation.network.Conditions;
 import io.swarmd.simulation.storage.SimulatedVolumeBackups;
 import io.swarmd.simulation.storage.SimulatedVolumeBackups.Data;
 import io.swarmd.store.Table;
+import io.swarmd.store.Unit;
+import io.swarmd.store.backup.VolumeRuns;
 import io.swarmd.store.data.Homes;
 import io.swarmd.store.local.LocalStore;
 import io.swarmd.store.simulated.LogFaults;
@@ -118,7 +122,7 @@ class VolumeBackupsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"CHECK", "STOP", "SAVE", "TIDY"})
+  @EnumSource(names = {"CHECK", "CAPTURE", "STOP", "SAVE", "TIDY"})
   void nextLeaderResumesAndTaskRestarts(Step step) {
     start();
     Service before = service();
@@ -127,7 +131,7 @@ class VolumeBackupsTest {
     loseLeader();
     advance(SETTLE_TIME);
 
-    assertThat(steps()).as("%s", state()).containsExactly(Step.CHECK, Step.SAVE, Step.TIDY);
+    assertThat(steps()).as("%s", state()).containsExactly(Step.CHECK, Step.CAPTURE, Step.SAVE, Step.TIDY);
     assertThat(nodes.snapshots(TARGET)).as("the pre-upload is removed").extracting(BackupSnapshot::getHost).containsOnly("data");
     assertThat(running()).hasSize(1).noneMatch(task -> task.getId().equals(first.getId()));
     assertThat(service().getSpecVersion()).isEqualTo(before.getSpecVersion());
@@ -142,7 +146,7 @@ class VolumeBackupsTest {
     nodes.errors().put(Step.SAVE, "no space left");
     reach(Step.SAVE);
     advance(SETTLE_TIME);
-    assertThat(steps()).as("%s", state()).containsExactly(Step.CHECK, Step.SAVE);
+    assertThat(steps()).as("%s", state()).containsExactly(Step.CHECK, Step.CAPTURE, Step.SAVE);
     assertThat(running()).hasSize(1);
     assertThat(problem(environment.now())).contains("volume data: the backup failed: no space left");
 
@@ -178,12 +182,12 @@ class VolumeBackupsTest {
     nodes.errors().put(Step.CHECK, "no route to host");
     reach(Step.CHECK);
     advance(SETTLE_TIME);
-    String planned = state().getLastBackup().getId();
+    Instant planned = WireTime.instant(state().getLastBackup().getBegan());
     nodes.errors().clear();
 
-    reach(Step.TIDY);
+    reach(Step.SAVE);
 
-    assertThat(state().getRun().getId()).isEqualTo(planned);
+    assertThat(environment.now()).isBefore(planned.plus(Duration.ofMinutes(14)));
   }
 
   @Test
@@ -350,7 +354,7 @@ class VolumeBackupsTest {
 
   private void endRetention() {
     store().update(tx -> {
-      VolumeBackupState.Builder due = BackedUpVolumes.state("data", tx).orElseThrow().toBuilder();
+      VolumeBackupState.Builder due = BackedUpVolumes.state("data", tx).orElseThrow().toBuilder().clearRun();
       due.getReplacedBuilderList().forEach(data -> data.setUntil(WireTime.timestamp(environment.now().plusSeconds(5))));
       return tx.update(Table.RESOURCE, VolumeBackup.resource(due.build(), tx.get(Table.RESOURCE, VolumeBackup.id("data"))));
     });
@@ -371,7 +375,8 @@ class VolumeBackupsTest {
     assertThat(Homes.named("copy", store().view()).orElseThrow().claim().getIdentity())
         .isEqualTo(copy.stamp().orElseThrow().getIdentity()).isNotEqualTo("first");
     assertThat(volumes.values()).containsExactlyInAnyOrder(copy, data(150, "first", 1));
-    assertThat(backups()).containsExactly(100L, 150L);
+    assertThat(steps()).endsWith(Step.SWAP, Step.TIDY);
+    assertThat(backups()).containsExactly(150L);
   }
 
   @Test
@@ -421,6 +426,31 @@ class VolumeBackupsTest {
     assertThat(status()).startsWith("backed up");
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"FETCH", "SWAP"})
+  void restoreOfTheEarlierReleaseEndsOrGoesOn(Step step) {
+    startWithBackup();
+    cluster.leader().orElseThrow().control().orElseThrow()
+        .removeService(RemoveServiceRequest.newBuilder().setServiceId(service().getId()).build(), answers.then(_ -> { }));
+    advance(STEP);
+    volumes.put(List.of(home, "data-spare"), new Data(100, Optional.empty()));
+    VolumeRun.Builder run = VolumeRun.newBuilder().setId("earlier").setStep(step).setNodeId(home).setSnapshot("00000001")
+        .setSpare("data-spare").setBegan(WireTime.timestamp(environment.now()))
+        .setStamp(data(0, "first", 2).stamp().orElseThrow());
+    run.getPlanBuilder().setTarget("offsite");
+    store().update(tx -> tx.update(Table.RESOURCE,
+        VolumeBackup.resource(state().toBuilder().setRun(run).build(), tx.get(Table.RESOURCE, VolumeBackup.id("data")))));
+
+    advance(Duration.ofSeconds(1));
+    List<Unit> migration = step == Step.SWAP ? EarlierRuns.convert(store().view()) : EarlierRuns.end(store().view());
+    store().propose(store().leading().orElseThrow(), migration, environment.newLoop("migration"), (_, _) -> { });
+    advance(SETTLE_TIME);
+
+    assertThat(data(home)).isEqualTo(step == Step.SWAP ? data(100, "first", 2) : data(150, "first", 1));
+    assertThat(state().hasRun()).isFalse();
+    assertThat(state().getLastRestore().getError()).isEqualTo(step == Step.SWAP ? "" : VolumeBackup.CANCELLED);
+  }
+
   @Test
   void aNodeThatIsTooOldMakesNoBackup() {
     startWithBackup();
@@ -459,7 +489,7 @@ class VolumeBackupsTest {
   }
 
   private VolumeBackupsService api() {
-    return cluster.leader().orElseThrow().volumeBackups(nodes).orElseThrow();
+    return cluster.leader().orElseThrow().volumeBackups().orElseThrow();
   }
 
   private static VolumeBackupRequest.Builder request() {
@@ -519,7 +549,7 @@ class VolumeBackupsTest {
     cluster = new CheckedCluster(environment, 2, LogFaults.NONE);
     cluster.network().conditions(Conditions.GOOD);
     nodes = new SimulatedVolumeBackups(environment, new Volumes(), STEP);
-    cluster.managers().forEach(manager -> manager.setBackupNodes(nodes));
+    cluster.managers().forEach(manager -> manager.setBackupNodes(nodes, nodes));
     for (SimulatedWorker worker : cluster.workers()) {
       worker.machine().behavior(TaskBehavior.CALM);
       NodeDescription.Builder machine = worker.machine().describe().join().toBuilder();
@@ -558,7 +588,7 @@ class VolumeBackupsTest {
 
   private void reach(Step step) {
     Instant end = environment.now().plus(Duration.ofMinutes(15));
-    while (state().getRun().getStep() != step) {
+    while (VolumeRuns.active(store().view()).stream().noneMatch(operation -> operation.getStep() == step)) {
       assertThat(environment.now()).as("%s", state()).isBefore(end);
       advance(Duration.ofMillis(100));
     }

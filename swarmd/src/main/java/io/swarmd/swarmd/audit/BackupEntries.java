@@ -4,8 +4,9 @@ import static io.swarmd.proto.AuditReporter.truncate;
 
 import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
-import io.swarmd.api.v1.VolumeBackupState;
+import io.swarmd.api.v1.BackupOperation;
 import io.swarmd.api.v1.VolumeRun;
+import io.swarmd.model.backup.BackupOperations;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.node.NodeName;
@@ -38,7 +39,9 @@ final class BackupEntries {
           + onNode(run, after));
       case "UndoVolumeRestore" -> ofVolume(line, "restore", changes, run -> "undo" + onNode(run, after));
       case "CancelVolumeRun" -> ofVolume(line, "update", changes, run -> "cancel the " + VolumeBackup.kind(run));
-      case "AcceptVolumeBackups" -> ofVolume(line, "update", changes, _ -> "accept the change in its backups");
+      case "AcceptVolumeBackups" -> changed(Resource.class, changes).stream()
+          .flatMap(resource -> VolumeBackup.of(resource).stream()).findFirst()
+          .map(state -> ofVolume(line, "update", state.getVolume()).with("detail", "accept the change in its backups"));
       case "BackUpStack" -> Optional.of(ofVolumes(line, "backup", changes));
       case "TestStackBackups" -> Optional.of(ofVolumes(line, "backup", changes).with("detail", "restore test"));
       case "RestoreStack", "RestoreLostData" -> Optional.of(ofVolumes(line, "restore", changes));
@@ -53,16 +56,26 @@ final class BackupEntries {
     };
   }
 
+  /** A call may also end or cancel the operations in its way. */
+  private static List<BackupOperation> operations(List<Change<?>> changes) {
+    List<Change<?>> created = changes.stream().filter(change -> change instanceof Change.Created<?>)
+        .filter(change -> change.id().startsWith(BackupOperations.resourceId(""))).toList();
+    return changed(Resource.class, created.isEmpty() ? changes : created).stream()
+        .flatMap(resource -> BackupOperations.of(resource).stream()).toList();
+  }
+
   private static Optional<Line> ofVolume(Line line, String action, List<Change<?>> changes, Function<VolumeRun, String> detail) {
-    return changed(Resource.class, changes).stream().flatMap(resource -> VolumeBackup.of(resource).stream()).findFirst()
-        .map(state -> line.with("action", action).with("kind", Table.VOLUME.name()).with("name", truncate(state.getVolume()))
-            .with("detail", truncate(detail.apply(state.getRun()))));
+    return operations(changes).stream().findFirst().map(operation -> ofVolumes(line, action, changes)
+        .with("detail", truncate(detail.apply(BackupOperations.run(operation, operation.getParts(0))))));
+  }
+
+  private static Line ofVolume(Line line, String action, String name) {
+    return line.with("action", action).with("kind", Table.VOLUME.name()).with("name", truncate(name));
   }
 
   private static Line ofVolumes(Line line, String action, List<Change<?>> changes) {
-    return line.with("action", action).with("kind", Table.VOLUME.name()).with("name",
-        truncate(changed(Resource.class, changes).stream().flatMap(resource -> VolumeBackup.of(resource).stream())
-            .map(VolumeBackupState::getVolume).collect(Collectors.joining(", "))));
+    return ofVolume(line, action, operations(changes).stream().flatMap(operation -> BackupOperations.names(operation).stream())
+        .distinct().collect(Collectors.joining(", ")));
   }
 
   private static String onNode(VolumeRun run, StoreView after) {

@@ -195,7 +195,8 @@ final class ManagerParts implements AutoCloseable {
         address -> NodeChannels.toManager(self.identity(), address).build()));
     this.history = new SwarmHistory(new ManagerContext(longLived, store, group, workers), self.identity().current().nodeId(),
         historyStorage, new SwarmHistory.Sources(statuses, usage::list, usage.proxies()));
-    this.features = List.of(routes, backups, homes, stacks, new AlertsFeature(new HttpWebhook(workers), board),
+    this.features = List.of(routes, backups.restoringWith(stacks.restorer(longLived, workers)), homes, stacks,
+        new AlertsFeature(new HttpWebhook(workers), board),
         new ImageCopiesFeature(imageCalls, new SecureRandom(), soleImages), new EvacuationsFeature(soleImages),
         backups.ofImages(soleImages), new HistoryFeature(history), new LoginsFeature(new CurrentProvider(longLived), workers));
     if (RECORDS_HISTORY) {

@@ -78,8 +78,8 @@ public final class SwarmCollector implements MultiCollector {
         .orElse(List.of());
     List<BackupPlace> backups = SwarmBackupRecord.read(led.flatMap(view -> view.get(Table.RESOURCE, SwarmBackupRecord.ID))
         .filter(stored -> !InternalRecord.isUnreadable(stored))).getPlacesList();
-    List<VolumeBackupState> volumes = led.map(BackedUpVolumes::resources).orElse(List.of()).stream()
-        .flatMap(resource -> VolumeBackup.of(resource).stream()).filter(VolumeBackupState::hasPlan).toList();
+    List<VolumeBackupState> volumes = led.map(BackedUpVolumes::states).orElse(List.of()).stream()
+        .filter(VolumeBackupState::hasPlan).toList();
     return MetricSnapshots.of(
         gauge("swarm_volume_backup_problem", volumes.stream().map(state ->
             point(Labels.of("volume", state.getVolume()), VolumeBackup.problem(state, Instant.now()).isEmpty() ? 0 : 1))),

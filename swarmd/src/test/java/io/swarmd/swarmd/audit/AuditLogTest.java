@@ -17,17 +17,17 @@ import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.AccessToken;
 import io.swarmd.api.v1.AuditEvent;
 import io.swarmd.api.v1.AuditEvent.Action;
+import io.swarmd.api.v1.BackupOperation;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.ReadAuditRequest;
 import io.swarmd.api.v1.Team;
 import io.swarmd.api.v1.User;
-import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.loop.Metrics;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.backup.BackupOperations;
 import io.swarmd.model.backup.TargetSecrets;
-import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.service.Stack;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
@@ -250,15 +250,16 @@ class AuditLogTest {
     Secret target = TargetSecrets.secret(BackupTarget.newBuilder().setName("shop_off").setRepository("s3:host/shop")
         .setPassword("hunter2").build());
     change(BY_ALICE.toBuilder().setCall("AddBackupTarget").build(), tx -> tx.create(Table.SECRET, target));
-    VolumeBackupState.Builder state = VolumeBackupState.newBuilder().setVolume("shop_db");
-    state.getRunBuilder().getPlanBuilder().setTarget("shop_off");
+    BackupOperation.Builder operation = BackupOperation.newBuilder().setId("first");
+    operation.addPartsBuilder().setName("shop_db").getRunBuilder().getPlanBuilder().setTarget("shop_off");
     change(BY_ALICE.toBuilder().setCall("BackUpVolume").build(), tx -> {
-      tx.create(Table.EXTENSION, VolumeBackup.EXTENSION);
-      tx.create(Table.RESOURCE, VolumeBackup.resource(state.build(), Optional.empty()));
+      tx.create(Table.EXTENSION, BackupOperations.EXTENSION);
+      tx.create(Table.RESOURCE, BackupOperations.resource(operation.build(), Optional.empty()));
     });
-    state.getRunBuilder().setSnapshot("0123456789abcdef").setNodeId("w1");
+    operation.setId("second").setKind(BackupOperation.Kind.RESTORE).getPartsBuilder(0).getRunBuilder()
+        .setSnapshot("0123456789abcdef").setNodeId("w1");
     change(BY_ALICE.toBuilder().setCall("RestoreVolume").build(),
-        tx -> put(tx, Table.RESOURCE, VolumeBackup.resource(state.build(), Optional.empty())));
+        tx -> tx.create(Table.RESOURCE, BackupOperations.resource(operation.build(), Optional.empty())));
     change(BY_ALICE.toBuilder().setCall("RemoveBackupTarget").build(), tx -> tx.delete(Table.SECRET, target.getId()));
 
     assertThat(lines(1)).filteredOn(line -> AuditService.matches(line, ReadAuditRequest.newBuilder().setStack("shop").build(),

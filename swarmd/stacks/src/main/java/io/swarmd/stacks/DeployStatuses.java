@@ -40,8 +40,15 @@ final class DeployStatuses {
 
   private static ObjectStatus.Builder failed(StackView stack, StackRevision revision, String text) {
     ObjectStatus.Builder status = about(stack, StateName.FAILED.with(Level.WARNING, text), revision.getEndedAt())
-        .setNextStep((revision.getRestored() ? NextStep.CONFIRM_RESTORE : NextStep.ROLL_BACK_STACK).text(stack.name()));
+        .setNextStep(nextStep(revision).text(stack.name()));
     return status.addAlerts(StatusRules.alert(status, "failed in " + text));
+  }
+
+  private static NextStep nextStep(StackRevision failed) {
+    if (failed.getRestored()) {
+      return NextStep.CONFIRM_RESTORE;
+    }
+    return StackRecord.isRestore(failed) ? NextStep.UNDO_RESTORE : NextStep.ROLL_BACK_STACK;
   }
 
   /** Whether somebody has updated or rolled back the failed service since, or the revision has converged after all. */

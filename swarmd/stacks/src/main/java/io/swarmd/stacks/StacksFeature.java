@@ -5,6 +5,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.controlapi.call.Author;
 import io.swarmd.controlapi.call.ManagerContext;
+import io.swarmd.controlapi.data.RevisionRestorer;
 import io.swarmd.controlapi.data.VolumeInventory;
 import io.swarmd.controlapi.data.VolumeNodes;
 import io.swarmd.leader.LeaderLoop;
@@ -16,6 +17,7 @@ import io.swarmd.stacks.apply.DeployLoop;
 import io.swarmd.stacks.deploy.Deployment;
 import io.swarmd.stacks.deploy.UploadedData;
 import io.swarmd.stacks.plan.Planner;
+import io.swarmd.stacks.restore.ManifestRestorer;
 import io.swarmd.stacks.revision.StackView;
 import io.swarmd.stacks.verify.BaselineRecorder;
 import io.swarmd.stacks.verify.Baselines;
@@ -29,6 +31,7 @@ import io.swarmd.store.stack.StoredStacks;
 import io.swarmd.store.stack.TaskProbes;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
@@ -61,6 +64,12 @@ public record StacksFeature(Store store, DeployActivity activity, ImageLookup im
     return new StacksService(manager, activity,
         new Planner.Parts(environment, images, new Baselines(probes, counts, loop), advice),
         new Deployment.Parts(manager, images, withoutBackups, new UploadedData(environment, loop)));
+  }
+
+  /** @param workers threads that may block */
+  public RevisionRestorer restorer(Environment environment, Executor workers) {
+    Baselines baselines = new Baselines(probes, counts, environment.newLoop("stack-restores"));
+    return new ManifestRestorer(new Planner.Parts(environment, images, baselines, advice), store, workers, authors);
   }
 
   @Override

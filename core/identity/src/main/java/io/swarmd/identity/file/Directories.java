@@ -2,6 +2,7 @@ package io.swarmd.identity.file;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -29,8 +30,11 @@ public final class Directories {
 
   /** Keeps the directory itself, which may be a mount point. */
   public static void deleteContents(Path directory) throws IOException {
-    for (Path child : children(directory)) {
-      deleteTree(child);
+    // A list of millions of names would not fit into a small heap.
+    try (DirectoryStream<Path> children = Files.newDirectoryStream(directory)) {
+      for (Path child : children) {
+        deleteTree(child);
+      }
     }
   }
 

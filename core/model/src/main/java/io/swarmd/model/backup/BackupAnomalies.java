@@ -11,7 +11,7 @@ public final class BackupAnomalies {
 
   private BackupAnomalies() {}
 
-  static boolean isAnomaly(BackupSnapshot before, BackupSnapshot after) {
+  public static boolean isAnomaly(BackupSnapshot before, BackupSnapshot after) {
     return hasShrunk(before, after) || wasReplaced(before, after);
   }
 

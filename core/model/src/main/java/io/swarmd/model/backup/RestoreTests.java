@@ -6,6 +6,9 @@ import io.swarmd.api.v1.VolumeBackupStateOrBuilder;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The rules and words of restore tests (docs/services/stack-backups.md, "Restore tests"). Pure. */
 public final class RestoreTests {
@@ -43,5 +46,10 @@ public final class RestoreTests {
   /** The outcome with its reason. */
   public static String describe(RestoreTestResult result) {
     return outcome(result) + (result.getReason().isEmpty() ? "" : ": " + result.getReason());
+  }
+
+  /** What counts for data that has these results. */
+  public static Optional<Outcome> worst(Collection<Outcome> outcomes) {
+    return Stream.of(Outcome.FAILED, Outcome.FILES_CHECKED, Outcome.STARTED).filter(outcomes::contains).findFirst();
   }
 }

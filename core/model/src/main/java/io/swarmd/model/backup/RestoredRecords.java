@@ -4,6 +4,7 @@ import io.swarmd.api.Node;
 import io.swarmd.api.NodeStatus;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Secret;
+import io.swarmd.api.v1.BackupOperation;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.model.data.Home;
 import io.swarmd.model.data.HomeData;
@@ -18,6 +19,7 @@ public final class RestoredRecords {
     Optional<Resource> stored = Optional.of(backedUp);
     return Home.of(backedUp).map(home -> home.unverified().resource(stored))
         .or(() -> VolumeBackup.of(backedUp).map(state -> VolumeBackup.resource(withoutPendingWork(state), stored)))
+        .or(() -> BackupOperations.of(backedUp).map(operation -> BackupOperations.resource(ended(operation), stored)))
         .or(() -> ImageBackupRecord.withoutRuns(backedUp))
         .orElseGet(() -> backedUp.getKind().equals(Home.FORMER_SLOT_KIND) ? unverified(backedUp) : backedUp);
   }
@@ -44,5 +46,9 @@ public final class RestoredRecords {
   /** Repeating a restore or a deletion would destroy what was written since. */
   private static VolumeBackupState withoutPendingWork(VolumeBackupState state) {
     return state.toBuilder().clearRun().clearReplaced().build();
+  }
+
+  private static BackupOperation ended(BackupOperation operation) {
+    return operation.toBuilder().setEnded(operation.getBegan()).setError("the swarm was restored").build();
   }
 }

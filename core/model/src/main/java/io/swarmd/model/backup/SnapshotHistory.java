@@ -7,13 +7,19 @@ import io.swarmd.api.v1.BackupAnomaly;
 import io.swarmd.api.v1.BackupReview;
 import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.ListVolumeBackupsResponse;
+import io.swarmd.api.v1.RestoreTestResult.Outcome;
 import io.swarmd.api.v1.VolumeStepAnswer;
 import io.swarmd.api.v1.VolumeStepCall;
+import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.time.WireTime;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -29,9 +35,21 @@ public record SnapshotHistory(String volume, String swarmId, List<BackupSnapshot
         .toList();
   }
 
-  /** Leaves out what a wrong clock has dated in the future, which would otherwise displace each new backup. */
-  public SnapshotHistory upTo(Instant now) {
-    return new SnapshotHistory(volume, swarmId, repository.stream().filter(each -> !time(each).isAfter(now)).toList());
+  /** One for each volume with a backup. Each has only those other snapshots that show who uses the repository. */
+  public static Map<String, SnapshotHistory> byName(String swarmId, List<BackupSnapshot> repository) {
+    Map<Object, BackupSnapshot> users = new LinkedHashMap<>();
+    Map<String, List<BackupSnapshot>> backups = new TreeMap<>();
+    for (BackupSnapshot snapshot : repository) {
+      users.computeIfAbsent(List.of(SnapshotTags.swarm(snapshot), snapshot.getHost().startsWith(SnapshotTags.SWARM_HOST)),
+          _ -> snapshot.toBuilder().clearTags().addTags(SnapshotTags.SWARM + SnapshotTags.swarm(snapshot)).build());
+      if (snapshot.getTagsList().contains(VolumeBackup.TAG) && VolumeNames.isValid(snapshot.getHost())) {
+        backups.computeIfAbsent(snapshot.getHost(), _ -> new ArrayList<>()).add(snapshot);
+      }
+    }
+    Map<String, SnapshotHistory> histories = new TreeMap<>();
+    backups.forEach((name, own) ->
+        histories.put(name, new SnapshotHistory(name, swarmId, Stream.concat(users.values().stream(), own.stream()).toList())));
+    return histories;
   }
 
   private boolean isOwn(BackupSnapshot snapshot) {
@@ -50,6 +68,21 @@ public record SnapshotHistory(String volume, String swarmId, List<BackupSnapshot
   /** The backups that a time may select: this swarm's, or if there are none, those of others. */
   public List<BackupSnapshot> selectable() {
     return candidates().isEmpty() ? backups() : candidates();
+  }
+
+  /**
+   * Those that may be the default. A failed test also puts the untested backups around it in doubt, back to the last one that
+   * passed, until another passes.
+   */
+  public List<BackupSnapshot> trusted() {
+    List<BackupSnapshot> all = selectable();
+    List<BackupSnapshot> tested = all.stream().filter(backup -> SnapshotTags.test(backup).isPresent()).toList();
+    int end = all.size();
+    if (!tested.isEmpty() && SnapshotTags.hasFailedTest(tested.getLast())) {
+      end = tested.reversed().stream().filter(backup -> !SnapshotTags.hasFailedTest(backup)).findFirst()
+          .map(passed -> all.indexOf(passed) + 1).orElse(all.indexOf(tested.getFirst()));
+    }
+    return all.subList(0, end).stream().filter(backup -> !SnapshotTags.hasFailedTest(backup)).toList();
   }
 
   /** Pairs each of this swarm's backups after that time with the one before it. */
@@ -73,7 +106,7 @@ public record SnapshotHistory(String volume, String swarmId, List<BackupSnapshot
   }
 
   /** The backups whose size a review needs and lacks. */
-  public List<BackupSnapshot> unmeasured(VolumeStepCall call) {
+  List<BackupSnapshot> unmeasured(VolumeStepCall call) {
     return pairsAfter(acceptedUntil(call)).stream().flatMap(pair -> Stream.of(pair.getBefore(), pair.getAfter()))
         .filter(backup -> !backup.hasSize()).distinct().toList();
   }
@@ -86,20 +119,28 @@ public record SnapshotHistory(String volume, String swarmId, List<BackupSnapshot
   }
 
   /** The part of a node's response to TIDY that follows from the list. */
-  public VolumeStepAnswer.Builder review(VolumeStepCall call) {
+  VolumeStepAnswer.Builder review(VolumeStepCall call) {
     VolumeStepAnswer.Builder answer = VolumeStepAnswer.newBuilder();
     backups().reversed().stream().filter(this::isOwn).findFirst().map(BackupSnapshot::getTime).ifPresent(answer::setNewest);
     anomalies(acceptedUntil(call)).findFirst().ifPresent(answer::setAnomaly);
     return answer;
   }
 
-  /** What TIDY removes. An anomaly keeps all backups, and so is found again until it is accepted. */
-  public List<BackupSnapshot> expired(VolumeStepCall call) {
-    Stream<BackupSnapshot> preUploads =
-        repository.stream().filter(each -> isOwn(each) && each.getHost().equals(SnapshotTags.preUploadHost(volume)));
-    Stream<BackupSnapshot> old = RetentionPolicy.parse(call.getRun().getPlan().getKeep()).filter(_ -> !review(call).hasAnomaly())
-        .stream().flatMap(policy -> policy.expired(lineage(WireTime.instant(call.getHomeCreated()))).stream());
-    return Stream.concat(preUploads, old).toList();
+  /** Those that the volume no longer needs. An anomaly keeps all backups, and so is found again until it is accepted. */
+  List<BackupSnapshot> expired(VolumeStepCall call) {
+    Optional<RetentionPolicy> policy = RetentionPolicy.parse(call.getRun().getPlan().getKeep());
+    if (policy.isEmpty() || review(call).hasAnomaly()) {
+      return List.of();
+    }
+    // The last failure stays too, as the later backups would count as good without it.
+    Map<Outcome, BackupSnapshot> lastTested = new EnumMap<>(Outcome.class);
+    selectable().forEach(backup -> SnapshotTags.test(backup).ifPresent(outcome -> lastTested.put(outcome, backup)));
+    List<BackupSnapshot> trusted = trusted();
+    if (!trusted.isEmpty() && trusted.getLast().equals(selectable().getLast())) {
+      lastTested.remove(Outcome.FAILED);
+    }
+    return policy.get().expired(lineage(WireTime.instant(call.getHomeCreated()))).stream()
+        .filter(backup -> !lastTested.containsValue(backup) && (trusted.isEmpty() || !backup.equals(trusted.getLast()))).toList();
   }
 
   /** This swarm's backups with the identity of its newest one. */
@@ -135,14 +176,17 @@ public record SnapshotHistory(String volume, String swarmId, List<BackupSnapshot
     }
     return doubt(review)
         .map(why -> list.setNoLatest(why + ": choose one from \"swarmctl volume backups " + volume + "\" with --at"))
-        .orElseGet(() -> list.setLatest(candidates().getLast().getId()));
+        .orElseGet(() -> list.setLatest(trusted().getLast().getId()));
   }
 
   private Optional<String> doubt(BackupReview review) {
     if (candidates().isEmpty()) {
       return Optional.of("all backups of volume " + volume + " are from several other swarms");
     }
-    BackupSnapshot newest = candidates().getLast();
+    if (trusted().isEmpty()) {
+      return Optional.of("the first tested backup of volume " + volume + " has failed its restore test");
+    }
+    BackupSnapshot newest = trusted().getLast();
     if (!isOwn(newest) && isShared() && !backups().stream().allMatch(each -> SnapshotTags.swarm(each).isEmpty())) {
       return Optional.of("the last backup of volume " + volume + " may be from another swarm");
     }
@@ -150,6 +194,7 @@ public record SnapshotHistory(String volume, String swarmId, List<BackupSnapshot
     List<BackupAnomaly> open = Stream.concat(Stream.of(review).filter(BackupReview::hasAnomaly).map(BackupReview::getAnomaly),
         anomalies(review.getAcceptedUntil())).toList();
     return open.stream().filter(anomaly -> open.stream().noneMatch(earlier -> reverts(anomaly, earlier)))
+        .filter(anomaly -> !time(newest).isBefore(time(anomaly.getAfter())))
         .filter(anomaly -> !newest.hasSize() || BackupAnomalies.isAnomaly(anomaly.getBefore(), newest))
         .findFirst().map(BackupAnomalies::describe);
   }

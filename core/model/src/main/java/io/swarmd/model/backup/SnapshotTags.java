@@ -2,11 +2,15 @@ package io.swarmd.model.backup;
 
 import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.BackupSnapshotOrBuilder;
+import io.swarmd.api.v1.CapturedRevision;
+import io.swarmd.api.v1.RestoreTestResult.Outcome;
 import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.api.v1.VolumeStepCall;
 import io.swarmd.model.time.WireTime;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What a restic snapshot says about its origin (docs/reference/volume-backups.md). Pure. */
 public final class SnapshotTags {
@@ -14,38 +18,80 @@ public final class SnapshotTags {
   /** Followed by the swarm's id, the host of the swarm's own backups. No volume has such a name. */
   public static final String SWARM_HOST = "swarm@";
 
-  private static final String SWARM = "swarm=";
-  private static final String IDENTITY = "identity=";
-  private static final String GENERATION = "generation=";
+  static final String SWARM = "swarm=";
+  static final String IDENTITY = "identity=";
+  static final String GENERATION = "generation=";
   private static final String STACK = "stack=";
   private static final String RUN = "run=";
   private static final String SIZE = "size=";
+  private static final String REVISION = "revision=";
+  private static final String DIGEST = "services=";
+  private static final String CONTENT = "content=";
+  static final String TEST = "test=";
+  static final String DATABASE = "database";
+  static final String PRE_UPLOAD_HOST = "pre-upload@";
 
   private SnapshotTags() {}
 
-  /** The host and tags of a new backup. */
-  public static BackupSnapshot.Builder backup(VolumeStepCall call, Optional<VolumeStamp> stamp) {
-    BackupSnapshot.Builder snapshot = BackupSnapshot.newBuilder().setHost(call.getVolume()).addTags(VolumeBackup.TAG);
-    if (BackupLabels.isDump(call.getRun().getPlan())) {
-      snapshot.addTags(VolumeBackup.DUMP);
-    }
-    if (!call.getSwarmId().isEmpty()) {
-      snapshot.addTags(SWARM + call.getSwarmId());
-    }
-    if (!call.getStack().isEmpty()) {
-      snapshot.addTags(STACK + call.getStack()).addTags(RUN + call.getRun().getId());
-    }
+  /** The host and tags of a new dump. */
+  public static BackupSnapshot.Builder dump(VolumeStepCall call, Optional<VolumeStamp> stamp) {
+    BackupSnapshot.Builder snapshot = BackupSnapshot.newBuilder().setHost(call.getVolume()).addTags(VolumeBackup.TAG)
+        .addTags(VolumeBackup.DUMP).addAllTags(origin(call.getSwarmId(), call.getStack(), call.getRun().getId()));
     stamp.ifPresent(its -> snapshot.addTags(IDENTITY + its.getIdentity()).addTags(GENERATION + its.getGeneration()));
     return snapshot;
   }
 
-  /** The upload before tasks stop is inconsistent. Under another host, neither older releases nor restic take it for a backup. */
-  public static BackupSnapshot.Builder preUpload(VolumeStepCall call) {
-    return BackupSnapshot.newBuilder().setHost(preUploadHost(call.getVolume())).addTags(SWARM + call.getSwarmId());
+  /** @param stack empty for data outside of stacks */
+  public static List<String> origin(String swarmId, String stack, String run) {
+    return stack.isEmpty() ? List.of(SWARM + swarmId, RUN + run) : List.of(SWARM + swarmId, STACK + stack, RUN + run);
   }
 
-  static String preUploadHost(String volume) {
-    return "pre-upload@" + volume;
+  public static List<String> revisionTags(CapturedRevision revision) {
+    return List.of(REVISION + revision.getNumber(), DIGEST + revision.getDigest());
+  }
+
+  /** 0 if it is unknown. */
+  public static long revision(BackupSnapshot snapshot) {
+    return number(snapshot, REVISION).orElse(0L);
+  }
+
+  /** As in {@link CapturedRevision}; empty if the snapshot has no services. */
+  public static String digest(BackupSnapshot snapshot) {
+    return value(snapshot, DIGEST);
+  }
+
+  public static String contentTag(String fingerprint) {
+    return CONTENT + fingerprint;
+  }
+
+  /** Equal for backups of the same files and manifest; empty if that cannot be known. */
+  public static String content(BackupSnapshot snapshot) {
+    return value(snapshot, CONTENT);
+  }
+
+  /** Only what the next backup is compared with, as the store keeps it for each volume. */
+  public static BackupSnapshot brief(BackupSnapshot backup) {
+    return backup.toBuilder().clearTags().addAllTags(backup.getTagsList().stream()
+        .filter(tag -> Stream.of(SWARM, RUN, CONTENT, IDENTITY, GENERATION).anyMatch(tag::startsWith)).toList()).build();
+  }
+
+  /** The result of its last restore test. */
+  public static Optional<Outcome> test(BackupSnapshot backup) {
+    String name = value(backup, TEST);
+    return Stream.of(Outcome.FILES_CHECKED, Outcome.STARTED, Outcome.FAILED).filter(each -> each.name().equals(name)).findFirst();
+  }
+
+  public static boolean hasFailedTest(BackupSnapshot backup) {
+    return test(backup).equals(Optional.of(Outcome.FAILED));
+  }
+
+  public static boolean isDatabase(BackupSnapshot backup) {
+    return backup.getTagsList().contains(DATABASE);
+  }
+
+  /** The upload before tasks stop is inconsistent. Under another host, neither older releases nor restic take it for a backup. */
+  public static BackupSnapshot.Builder preUpload(VolumeStepCall call) {
+    return BackupSnapshot.newBuilder().setHost(PRE_UPLOAD_HOST + DataSnapshots.host(call)).addTags(SWARM + call.getSwarmId());
   }
 
   public static String sizeTag(long bytes) {
@@ -70,7 +116,7 @@ public final class SnapshotTags {
     return value(snapshot, STACK);
   }
 
-  /** Backups that a schedule or a command started together have the same. Empty if {@link #stack} is. */
+  /** Backups that a schedule or a command started together have the same. Empty before release 0.7. */
   public static String run(BackupSnapshot snapshot) {
     return value(snapshot, RUN);
   }
@@ -92,12 +138,12 @@ public final class SnapshotTags {
     return WireTime.instant(snapshot.getTime());
   }
 
-  private static Optional<Long> number(BackupSnapshotOrBuilder snapshot, String prefix) {
+  static Optional<Long> number(BackupSnapshotOrBuilder snapshot, String prefix) {
     return Optional.of(value(snapshot, prefix)).filter(text -> text.matches("\\d{1,17}")).map(Long::valueOf);
   }
 
   /** Values end up in the store and on terminals, and anyone with the password can write tags. */
-  private static String value(BackupSnapshotOrBuilder snapshot, String prefix) {
+  static String value(BackupSnapshotOrBuilder snapshot, String prefix) {
     return snapshot.getTagsList().stream().filter(tag -> tag.startsWith(prefix)).map(tag -> tag.substring(prefix.length()))
         .filter(text -> text.matches("\\p{Graph}{1,64}")).findFirst().orElse("");
   }

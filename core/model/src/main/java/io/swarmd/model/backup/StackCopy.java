@@ -1,9 +1,11 @@
 package io.swarmd.model.backup;
 
 import io.swarmd.api.Annotations;
+import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.Mount;
 import io.swarmd.api.NetworkSpec;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.StackManifest;
 import io.swarmd.model.container.ContainerSetting;
 import io.swarmd.model.container.SharedNamespace;
 import io.swarmd.model.data.HostPaths;
@@ -11,9 +13,13 @@ import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.network.FixedAddresses;
 import io.swarmd.model.port.HostAddresses;
 import io.swarmd.model.route.Route;
+import io.swarmd.model.schedule.ExecJob;
+import io.swarmd.model.schedule.Schedule;
 import io.swarmd.model.service.ServiceOption;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.startorder.StartOrder;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -30,6 +36,7 @@ public record StackCopy(String original, String name) {
   public static final String DIRECTORY = "/srv/swarmd-copies/";
 
   private static final Pattern SERVICE_NAME = Pattern.compile("\\{\\{ *\\.Service\\.Name *}}");
+  private static final Pattern SOCKETS = Pattern.compile("/?|/var/?|(/var)?/run(/.*)?|.*\\.sock");
   private static final String TRAEFIK = "traefik.";
 
   /** The name of a service, a network or a volume in the copy. */
@@ -42,9 +49,59 @@ public record StackCopy(String original, String name) {
     return VolumeNames.isDirectory(home) ? name + ":" + DIRECTORY + name + VolumeNames.source(home) : renamed(home);
   }
 
+  /**
+   * The copy of a whole stack.
+   *
+   * @param restored the original's names of the data that the copy has
+   * @param isOpen whether it keeps its schedules, and may reach other systems and its node's sockets
+   */
+  public StackManifest manifest(StackManifest stack, Set<String> restored, boolean isOpen) {
+    StackManifest.Builder copy = stack.toBuilder().clearServices().clearNetworks().clearBaselines();
+    Map<String, String> networks = new HashMap<>();
+    stack.getNetworksMap().forEach((key, spec) -> {
+      if (Stack.of(spec.getAnnotations()).equals(original)) {
+        networks.put(key, renamed(key));
+        copy.putNetworks(renamed(key), network(spec, isOpen));
+      }
+    });
+    for (ServiceSpec spec : stack.getServicesList()) {
+      ServiceSpec service = service(spec, networks, restored);
+      if (isOpen) {
+        copy.addServices(service);
+      } else if (!Schedule.isSet(spec.getAnnotations())) {
+        copy.addServices(isolated(service, copy));
+      }
+    }
+    return copy.build();
+  }
+
+  private ServiceSpec isolated(ServiceSpec service, StackManifest.Builder stack) {
+    ServiceSpec.Builder spec = service.toBuilder();
+    ContainerSpec.Builder container = spec.getTaskBuilder().getContainerBuilder();
+    spec.getAnnotationsBuilder().removeLabels(ExecJob.ENABLED);
+    List<Mount> mounts = container.getMountsList().stream().filter(mount -> !reachesNode(mount)).toList();
+    container.removeLabels(ExecJob.ENABLED).clearMounts().addAllMounts(mounts);
+    // Without a network, a task gets the Engine's default one.
+    if (spec.getTask().getNetworksCount() == 0 && !spec.getAnnotations().containsLabels(SharedNamespace.NETWORK.label())) {
+      NetworkSpec.Builder network = NetworkSpec.newBuilder();
+      network.getAnnotationsBuilder().setName("default");
+      if (!stack.containsNetworks(renamed("default"))) {
+        stack.putNetworks(renamed("default"), network(network.build(), false));
+      }
+      spec.getTaskBuilder().addNetworksBuilder().setTarget(renamed("default"));
+    }
+    return spec.build();
+  }
+
+  /** A read-only mount does not protect a socket. */
+  private static boolean reachesNode(Mount mount) {
+    return mount.getType() == Mount.Type.BIND && HostPaths.isSystem(mount.getSource())
+        && (!mount.getReadonly() || SOCKETS.matcher(mount.getSource()).matches());
+  }
+
   /** The copy gets its own subnets. */
-  public NetworkSpec network(NetworkSpec spec) {
-    NetworkSpec.Builder copy = spec.toBuilder().clearIpam();
+  private NetworkSpec network(NetworkSpec spec, boolean isOpen) {
+    NetworkSpec.Builder copy = spec.toBuilder().clearIpam().setInternal(spec.getInternal() || !isOpen);
     copy.getAnnotationsBuilder().setName(renamed(spec.getAnnotations().getName())).putLabels(Stack.LABEL, name)
         .removeLabels(FixedAddresses.RESERVED_LABEL);
     return copy.build();
@@ -54,7 +111,7 @@ public record StackCopy(String original, String name) {
    * @param networks the copy's by those of the original; it joins no others
    * @param restored the original's names of the data that the copy has
    */
-  public ServiceSpec service(ServiceSpec spec, Map<String, String> networks, Set<String> restored) {
+  ServiceSpec service(ServiceSpec spec, Map<String, String> networks, Set<String> restored) {
     ServiceSpec.Builder copy = spec.toBuilder().clearNetworks();
     copy.getEndpointBuilder().clearPorts();
     copy.setAnnotations(labels(spec.getAnnotations()));

@@ -37,7 +37,7 @@ public final class VolumeBackup {
   public static final Extension EXTENSION = InternalResources.extension(KIND, "Backups of volumes, kept by managers");
   /** The engine label of a node that has restic. */
   public static final String RESTIC_LABEL = "swarmd.restic";
-  /** All snapshots of volumes have this tag, and their volume's name as their host. */
+  /** Each backup of a volume has this tag, and the volume's name as its host: see {@link DataSnapshots#expand}. */
   public static final String TAG = "swarmd-volume";
   /** The additional tag of a dump, and its file name. */
   public static final String DUMP = "dump";
@@ -121,14 +121,6 @@ public final class VolumeBackup {
         && data.getNodeId().equals(state.getUndo().getNodeId()) && data.getVolume().equals(state.getUndo().getName()));
   }
 
-  /** The last ended run of the same kind. */
-  public static VolumeRun lastLike(VolumeRun run, VolumeBackupState state) {
-    if (run.getIsTest()) {
-      return state.getLastTest();
-    }
-    return isRestore(run) ? state.getLastRestore() : state.getLastBackup();
-  }
-
   /** Identifies a step: the run without what the leader may change during it. */
   public static VolumeRun stepOf(VolumeRun run) {
     return run.toBuilder().clearCancelReason().clearUnreachableSince().build();
@@ -150,16 +142,16 @@ public final class VolumeBackup {
         + " (label " + BackupLabels.MAX_DOWNTIME + ")";
   }
 
-  /** Whether no task with the volume may start. Nothing else keeps them stopped, so they start when the run advances or ends. */
+  /** Whether the volume's tasks are stopped in the run's step. */
   public static boolean holdsTasks(VolumeRun run) {
     return run.getStep() == Step.STOP || run.getStep() == Step.SWAP
         || run.getStep() == Step.SAVE && BackupLabels.stopsTasks(run.getPlan());
   }
 
   /** The status message of a task held by a run. */
-  public static TaskReason heldReason(VolumeBackupState state) {
-    ReasonCode code = isRestore(state.getRun()) ? ReasonCode.HELD_BY_RESTORE : ReasonCode.HELD_BY_BACKUP;
-    return new TaskReason(code, code + state.getVolume()).blockedByVolume(state.getVolume());
+  public static TaskReason heldReason(String volume, VolumeRun run) {
+    ReasonCode code = isRestore(run) ? ReasonCode.HELD_BY_RESTORE : ReasonCode.HELD_BY_BACKUP;
+    return new TaskReason(code, code + volume).blockedByVolume(volume);
   }
 
   /** The problem with a volume's backups, if any. The text is stable while the problem lasts. */
@@ -180,6 +172,9 @@ public final class VolumeBackup {
     reviewProblem(state).ifPresent(text -> all.put(id + (damaged ? " repository" : " contents"), text));
     if (RestoreTests.hasFailed(state)) {
       all.put(id + " test", "the restore test " + RestoreTests.describe(state.getTested()));
+    }
+    if (!state.getTracingProblem().isEmpty()) {
+      all.put(id + " tracing", state.getTracingProblem());
     }
     return all;
   }
@@ -262,10 +257,12 @@ public final class VolumeBackup {
     }
     return switch (run.getStep()) {
       case WAIT -> "is waiting for other backups, jobs or updates";
-      case CHECK -> (BackupLabels.stopsTasks(run.getPlan()) ? "is uploading, before the tasks stop, to " : "is checking target ")
-          + run.getPlan().getTarget();
-      case FETCH -> run.getFetched() ? "is waiting for the downloads of the stack's other data"
-          : "is downloading from " + run.getPlan().getTarget();
+      case CHECK -> "is uploading, before the tasks stop, to " + run.getPlan().getTarget();
+      case CAPTURE -> "is copying the files";
+      case FETCH -> "is downloading from " + run.getPlan().getTarget();
+      case APPLY -> "is restoring the services";
+      case VERIFY -> "is checking the services";
+      case SWAP_BACK -> "is putting the previous files back";
       case STOP -> "is stopping the tasks";
       case SAVE -> "is uploading to " + run.getPlan().getTarget();
       case SWAP -> "is replacing the files";

@@ -12,11 +12,13 @@ import io.swarmd.api.TaskSpec;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.text.PastedText;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The label that exposes secrets to tasks as environment variables. Managers turn it into secret references with the target
@@ -104,6 +106,21 @@ public final class SecretVariables {
           .orElseThrow(() -> invalid("secret not found for " + variable + ": " + String.join(" or ", names))));
     });
     return resolved.build();
+  }
+
+  /** The spec with a label that names the secrets of its references, which may have been renamed. */
+  public static ServiceSpec withLabelOfReferences(ServiceSpec spec) {
+    Map<String, String> listed = parse(spec.getAnnotations().getLabelsOrDefault(LABEL, ""));
+    Map<String, SecretReference> references = of(spec.getAnnotations(), spec.getTask());
+    String prefix = Stack.of(spec.getAnnotations()) + "_";
+    if (references.keySet().stream().allMatch(variable ->
+        List.of(String.valueOf(listed.get(variable)), prefix + listed.get(variable))
+            .contains(references.get(variable).getSecretName()))) {
+      return spec;
+    }
+    String label = references.entrySet().stream().map(entry -> entry.getKey() + "=" + entry.getValue().getSecretName())
+        .collect(Collectors.joining(","));
+    return spec.toBuilder().setAnnotations(spec.getAnnotations().toBuilder().putLabels(LABEL, label)).build();
   }
 
   private static SecretReference reference(String variable, Secret secret) {

@@ -25,6 +25,7 @@ import io.swarmd.api.v1.WebhookSettings;
 import io.swarmd.api.v1.WebhookState;
 import io.swarmd.model.access.Policy;
 import io.swarmd.model.access.RenewedLogins;
+import io.swarmd.model.backup.BackupOperations;
 import io.swarmd.model.backup.BackupPolicies;
 import io.swarmd.model.backup.ImageBackupRecord;
 import io.swarmd.model.backup.SwarmBackupRecord;
@@ -76,6 +77,8 @@ public record InternalRecord(String key, Class<? extends Message> type, Optional
           "the home of a volume: use 'swarmctl volume home' or 'swarmctl volume forget'"),
       resource(VolumeBackup.EXTENSION, stored -> VolumeBackup.of(stored).isPresent(), Visibility.OWNERS,
           "the backup state of a volume: use 'swarmctl volume backup' or 'swarmctl volume restore'"),
+      resource(BackupOperations.EXTENSION, stored -> BackupOperations.of(stored).isPresent(), Visibility.ADMINS,
+          "a backup or a restore: use 'swarmctl volume cancel'"),
       resource(SwarmBackupRecord.EXTENSION, payload(SwarmBackupState.getDefaultInstance()), Visibility.ADMINS,
           "the backup state of the swarm: see 'swarmctl cluster backups'"),
       resource(BackupPolicies.EXTENSION, payload(BackupPolicy.getDefaultInstance()), Visibility.ADMINS,

@@ -32,7 +32,7 @@ import java.util.regex.Pattern;
  */
 public record ExecJob(String name, Schedule schedule, TaskCommand command, boolean noOverlap) {
 
-  private static final String ENABLED = "ofelia.enabled";
+  public static final String ENABLED = "ofelia.enabled";
   private static final String PREFIX = "ofelia.job-exec.";
   private static final Pattern LABEL = Pattern.compile("ofelia\\.(job-[^.]+)\\.([^.]+)\\.(.+)");
   /** All jobs of a service are stored in one object. */

@@ -27,10 +27,12 @@ public final class RevisionText {
   }
 
   public static String changes(StackRevision revision) {
-    if (revision.getRollbackTo() == 0) {
+    if (!StackRecord.goesBack(revision)) {
       return revision.getChanges();
     }
-    return "rollback to " + revision.getRollbackTo() + (revision.getChanges().isEmpty() ? "" : ": " + revision.getChanges());
+    String origin =
+        StackRecord.isRestore(revision) ? "restore of " + revision.getRestores() : "rollback to " + revision.getRollbackTo();
+    return origin + (revision.getChanges().isEmpty() ? "" : ": " + revision.getChanges());
   }
 
   /** What it waits for, or why it ended as it did. */

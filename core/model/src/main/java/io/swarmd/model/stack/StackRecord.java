@@ -5,6 +5,7 @@ import io.swarmd.api.Resource;
 import io.swarmd.api.v1.DeployStep;
 import io.swarmd.api.v1.StackHistory;
 import io.swarmd.api.v1.StackRevision;
+import io.swarmd.api.v1.StackRevisionOrBuilder;
 import io.swarmd.model.record.InternalResources;
 import io.swarmd.model.record.UnreadableRecordException;
 import io.swarmd.model.secret.InternalSecrets;
@@ -82,5 +83,21 @@ public final class StackRecord {
   /** The ids of the secrets and configs that kept revisions refer to. */
   public static List<String> files(StackHistory history) {
     return history.getRevisionsList().stream().flatMap(revision -> revision.getFilesList().stream()).distinct().toList();
+  }
+
+  /** Whether it returns to earlier services: by a rollback, or with a restore. */
+  public static boolean goesBack(StackRevisionOrBuilder revision) {
+    return revision.getRollbackTo() != 0 || isRestore(revision);
+  }
+
+  /** Whether it came with restored data. All its services start together then. */
+  public static boolean isRestore(StackRevisionOrBuilder revision) {
+    return !revision.getRestores().isEmpty();
+  }
+
+  /** The revision that a request with this id has stored. */
+  public static Optional<StackRevision> requestedBy(StackHistory history, String requestId) {
+    return history.getRevisionsList().stream()
+        .filter(revision -> !requestId.isEmpty() && revision.getRequestId().equals(requestId)).findFirst();
   }
 }

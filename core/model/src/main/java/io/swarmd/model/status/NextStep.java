@@ -41,6 +41,7 @@ public enum NextStep {
   CHOOSE_DATA("compare the copies in swarmctl volume ls --local, then choose one: swarmctl volume home %s %s"),
   FIND_COPIES("find its copies and backups: swarmctl volume ls"),
   RETEST_BACKUP("check the data and create a new backup, then: swarmctl backup test %s"),
+  UNDO_RESTORE("restore another backup, or return to the data and services before it: swarmctl stack restore --undo %s"),
   RETRY_BACKUP("fix the cause, then: swarmctl volume backup %s"),
   CHECK_DESTINATION("check that the destination is reachable and has free space"),
 

@@ -6,14 +6,13 @@ import com.google.protobuf.Timestamp;
 import io.swarmd.api.v1.BackupReview;
 import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.ListVolumeBackupsResponse;
-import io.swarmd.api.v1.VolumeStamp;
+import io.swarmd.api.v1.RestoreTestResult.Outcome;
 import io.swarmd.api.v1.VolumeStepCall;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +25,8 @@ class SnapshotHistoryTest {
 
   /**
    * Each word is a snapshot, whose id is its position: {@code A9} has the identity A and the size 9, {@code old} has no tags, and
-   * {@code pre} and {@code state} are a pre-upload and a backup of the swarm. A leading {@code !} marks another swarm.
+   * {@code pre} and {@code state} are a pre-upload and a backup of the swarm. A leading {@code !} marks another swarm, and a
+   * trailing {@code +} or {@code -} the result of a test.
    */
   private static SnapshotHistory history(String words, Duration interval) {
     List<BackupSnapshot> all = new ArrayList<>();
@@ -37,9 +37,13 @@ class SnapshotHistoryTest {
         case "old" -> BackupSnapshot.newBuilder().setHost("db").addTags(VolumeBackup.TAG);
         case "pre" -> SnapshotTags.preUpload(call);
         case "state" -> BackupSnapshot.newBuilder().setHost(SnapshotTags.SWARM_HOST + call.getSwarmId());
-        default -> SnapshotTags.backup(call, Optional.of(VolumeStamp.newBuilder().setIdentity(kind.substring(0, 1)).build()))
-            .setSize(Long.parseLong(kind.substring(1)));
+        default -> BackupSnapshot.newBuilder().setHost("db").addTags(VolumeBackup.TAG)
+            .addTags(SnapshotTags.SWARM + call.getSwarmId()).addTags(SnapshotTags.IDENTITY + kind.charAt(0))
+            .setSize(Long.parseLong(kind.substring(1, 2)));
       };
+      if (kind.endsWith("+") || kind.endsWith("-")) {
+        snapshot.addTags(SnapshotTags.TEST + (kind.endsWith("+") ? Outcome.STARTED : Outcome.FAILED));
+      }
       all.add(snapshot.setId(String.valueOf(all.size()))
           .setTime(WireTime.timestamp(START.plus(interval.multipliedBy(all.size())))).build());
     }
@@ -54,6 +58,11 @@ class SnapshotHistoryTest {
 
   private static Timestamp day(int number) {
     return WireTime.timestamp(START.plus(Duration.ofDays(number)));
+  }
+
+  private static String expired(SnapshotHistory history, VolumeStepCall.Builder part, Instant now) {
+    VolumeStepCall call = VolumeStepCall.newBuilder().setSwarmId("ours").addParts(part).build();
+    return String.join(" ", new RepositoryReview(call, history.repository(), now).expired());
   }
 
   private static String ids(List<BackupSnapshot> snapshots) {
@@ -83,10 +92,16 @@ class SnapshotHistoryTest {
       state old old A9        | -1 | 1   | 3
       state !state old old A9 | -1 | ''  | 4
       state old old A9 B9     | 4  | ''  | 4
+      A9 A9+ A9 A9            | -1 | 0 2 | 3
+      A9+ A9 A9-              | -1 | 1   | 0
+      A9+ A9- A9              | -1 | ''  | 0
+      A9+ A9- A9+             | -1 | 0 1 | 2
+      A9 A9-                  | -1 | ''  | 0
+      A9-                     | -1 | ''  | the first tested backup of volume db has failed
       """)
   void expiryAndLatest(String snapshots, int accepted, String expired, String latest) {
     SnapshotHistory history = history(snapshots, Duration.ofDays(1));
-    assertThat(ids(history.expired(call("1").setAcceptedUntil(day(accepted)).build()))).isEqualTo(expired);
+    assertThat(expired(history, call("1").setAcceptedUntil(day(accepted)), Instant.MAX)).isEqualTo(expired);
     ListVolumeBackupsResponse.Builder list = history.list(BackupReview.newBuilder().setAcceptedUntil(day(accepted)).build());
     assertThat(list.getLatest() + list.getNoLatest()).startsWith(latest);
   }
@@ -115,7 +130,7 @@ class SnapshotHistoryTest {
 
   @Test
   void wrongClockHidesNoShrink() {
-    SnapshotHistory history = history("A9 A1 A9", Duration.ofDays(1)).upTo(WireTime.instant(day(1)));
-    assertThat(history.expired(call("1").setAcceptedUntil(day(2)).build())).isEmpty();
+    SnapshotHistory history = history("A9 A1 A9", Duration.ofDays(1));
+    assertThat(expired(history, call("1").setAcceptedUntil(day(2)), WireTime.instant(day(1)))).isEmpty();
   }
 }

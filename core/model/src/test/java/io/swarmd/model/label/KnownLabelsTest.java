@@ -30,8 +30,8 @@ class KnownLabelsTest {
   /** Names that look like labels: files, stored objects, driver options, prefixes and system properties. */
   private static final Set<String> NO_LABELS = Stream.of(("lock socket access audit drill migrations release service-history"
       + " scheduled-commands sticky-slot volume-home volume-backup pruned-images swarm-backups backup-policy image-backups"
-      + " stack conf fallback transport encryption task names address subnets attachable label scale root network-keys.period"
-      + " backup.patience backup.retention disk.never-nearly-full history.off uploads.sweep-period")
+      + " backup-operation stack conf fallback transport encryption task names address subnets attachable label scale root"
+      + " network-keys.period backup.patience backup.retention disk.never-nearly-full history.off uploads.sweep-period")
       .split(" ")).map(name -> Label.PREFIX + name).collect(Collectors.toSet());
 
   @Test

@@ -6,6 +6,7 @@ import io.swarmd.api.v1.BackupReview;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.model.backup.ImageBackupRecord;
+import io.swarmd.model.backup.RestoreTests;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.data.Home;
@@ -57,8 +58,12 @@ public record SafeBackup(String target, Instant time) {
     if (!review.getDamage().isEmpty()) {
       return Optional.empty();
     }
+    if (RestoreTests.hasFailed(state) && state.getLastTest().getPlan().getTarget().equals(target)) {
+      return state.hasPassed() ? Optional.of(new SafeBackup(target, WireTime.instant(state.getPassed()))) : Optional.empty();
+    }
     if (review.hasNewest()) {
-      return Optional.of(new SafeBackup(target, WireTime.instant(review.getNewest())));
+      return Optional.of(new SafeBackup(target,
+          WireTime.instant(review.hasCurrentAt() ? review.getCurrentAt() : review.getNewest())));
     }
     // Nodes before 0.5 review nothing. A target that was added later may be another repository of the same name.
     boolean wasLast = WireTime.instant(state.getSaved()).isAfter(added) && state.getLastBackup().getError().isEmpty()

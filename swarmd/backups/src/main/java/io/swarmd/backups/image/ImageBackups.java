@@ -109,7 +109,7 @@ public final class ImageBackups extends Reconciler<String> {
   }
 
   private static boolean isAble(Node node) {
-    return !NodeFitness.down(node) && BackedUpVolumes.inability(node).isEmpty();
+    return !NodeFitness.down(node) && BackedUpVolumes.inabilityForImages(node).isEmpty();
   }
 
   @Override
@@ -171,7 +171,7 @@ public final class ImageBackups extends Reconciler<String> {
   private static ImageBackup begin(ImageBackup backup, Step step, List<Node> candidates, Instant now) {
     Node node = candidates.stream().filter(ImageBackups::isAble).findFirst().orElse(candidates.getFirst());
     ImageBackup.Builder begun = backup.toBuilder().setTriedAt(WireTime.timestamp(now));
-    BackedUpVolumes.inability(node).ifPresentOrElse(begun::setError,
+    BackedUpVolumes.inabilityForImages(node).ifPresentOrElse(begun::setError,
         () -> begun.getRunBuilder().setId(now.toString()).setStep(step).setNodeId(node.getId())
             .getPlanBuilder().setTarget(backup.getTarget()));
     return begun.build();
@@ -212,6 +212,9 @@ public final class ImageBackups extends Reconciler<String> {
     }
     if (!error.isEmpty()) {
       return Optional.of(next.build());
+    }
+    if (answer.getStillNeeded()) {
+      return Optional.of(next.setUnusedSince(WireTime.timestamp(now)).build());
     }
     if (backup.getRun().getStep() == Step.FETCH) {
       log.info("restored image {} from target {}", backup.getImage().getName(), backup.getTarget());

@@ -5,14 +5,15 @@ import io.swarmd.api.Node;
 import io.swarmd.api.Resource;
 import io.swarmd.api.Service;
 import io.swarmd.api.v1.BackupTarget;
+import io.swarmd.api.v1.OperationPartOrBuilder;
 import io.swarmd.api.v1.VolumeBackupPlan;
 import io.swarmd.api.v1.VolumeBackupState;
-import io.swarmd.api.v1.VolumeRun;
+import io.swarmd.api.v1.VolumeClaim;
 import io.swarmd.backups.target.Targets;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.BackupPolicies;
 import io.swarmd.model.backup.VolumeBackup;
-import io.swarmd.model.data.Replica;
+import io.swarmd.model.data.Home;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.release.Release;
@@ -21,7 +22,9 @@ import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
+import io.swarmd.store.backup.VolumeRuns;
 import io.swarmd.store.data.Homes;
+import io.swarmd.store.release.SwarmRelease;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
@@ -35,8 +38,13 @@ public final class BackedUpVolumes {
 
   private BackedUpVolumes() {}
 
+  /** With its run in progress. */
   public static Optional<VolumeBackupState> state(String volume, StoreView view) {
-    return view.get(Table.RESOURCE, VolumeBackup.id(volume)).flatMap(VolumeBackup::of);
+    return VolumeRuns.state(volume, view);
+  }
+
+  static VolumeClaim claim(String volume, StoreView view) {
+    return Homes.named(volume, view).orElse(Home.undecided(volume)).claim();
   }
 
   /** For {@code volume ls}; empty if there is nothing to report. */
@@ -57,15 +65,17 @@ public final class BackedUpVolumes {
         .collect(Collectors.joining("; "));
   }
 
-  static List<VolumeBackupState> states(StoreView view) {
-    return resources(view).stream().flatMap(resource -> VolumeBackup.of(resource).stream()).toList();
+  /** With their runs in progress. */
+  public static List<VolumeBackupState> states(StoreView view) {
+    return resources(view).stream().flatMap(resource -> VolumeBackup.of(resource).stream())
+        .map(state -> VolumeRuns.withRun(state, view)).toList();
   }
 
   public static String swarmId(StoreView view) {
     return view.all(Table.CLUSTER).stream().map(Cluster::getId).findFirst().orElse("");
   }
 
-  public static Collection<Resource> resources(StoreView view) {
+  static Collection<Resource> resources(StoreView view) {
     return view.find(Index.RESOURCE_BY_KIND, Index.kindKey(VolumeBackup.KIND));
   }
 
@@ -101,10 +111,13 @@ public final class BackedUpVolumes {
   }
 
   /** A restore that an admin began may also use the admins' targets, which have the backups from before a team got the volume. */
-  static Optional<BackupTarget> target(String volume, VolumeRun run, StoreView view) {
-    String name = run.getPlan().getTarget();
-    return target(volume, name, view)
-        .or(() -> targetOf("", name, view).filter(_ -> VolumeBackup.isRestore(run) && !name.isEmpty()));
+  static Optional<BackupTarget> target(OperationPartOrBuilder part, StoreView view) {
+    String name = part.getRun().getPlan().getTarget();
+    if (part.getName().isEmpty()) {
+      return Targets.named(name, view);
+    }
+    boolean mayUseAdmins = VolumeBackup.isRestore(part.getRun()) && !name.isEmpty();
+    return target(part.getName(), name, view).or(() -> mayUseAdmins ? targetOf("", name, view) : Optional.empty());
   }
 
   /** @param team empty for the admins */
@@ -141,8 +154,7 @@ public final class BackedUpVolumes {
     if (Homes.named(volume, view).isEmpty()) {
       return Optional.of(noHome(volume));
     }
-    return home(volume, view).flatMap(node -> Replica.in(volume).isPresent() && Release.isOutdated(node)
-        ? Optional.of("node " + Release.nameWithVersion(node) + " needs an upgrade of swarmd") : inability(node));
+    return SwarmRelease.refusal(view, "a backup").or(() -> home(volume, view).flatMap(BackedUpVolumes::inability));
   }
 
   static String noHome(String volume) {
@@ -151,10 +163,19 @@ public final class BackedUpVolumes {
 
   /** Why the node cannot take part in backups and restores. */
   public static Optional<String> inability(Node node) {
+    return Release.isOutdated(node) ? Optional.of(needsUpgrade(node)) : inabilityForImages(node);
+  }
+
+  /** The steps of images are as in the previous release. */
+  public static Optional<String> inabilityForImages(Node node) {
     if (Release.isTooOld(node)) {
-      return Optional.of("node " + Release.nameWithVersion(node) + " needs an upgrade of swarmd");
+      return Optional.of(needsUpgrade(node));
     }
     return node.getDescription().getEngine().containsLabels(VolumeBackup.RESTIC_LABEL) ? Optional.empty()
         : Optional.of("node " + NodeName.of(node) + " has no restic, or no swarmd that can run it for its Engine");
+  }
+
+  private static String needsUpgrade(Node node) {
+    return "node " + Release.nameWithVersion(node) + " needs an upgrade of swarmd";
   }
 }

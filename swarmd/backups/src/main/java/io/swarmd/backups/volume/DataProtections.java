@@ -4,6 +4,7 @@ import io.swarmd.api.v1.DataProtection;
 import io.swarmd.api.v1.ImageBackup;
 import io.swarmd.api.v1.VolumeBackupPlan;
 import io.swarmd.api.v1.VolumeBackupState;
+import io.swarmd.backups.target.Targets;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.ImageBackupRecord;
 import io.swarmd.model.backup.VolumeBackup;
@@ -54,25 +55,38 @@ final class DataProtections {
     return (stack.isEmpty() ? view.all(Table.SERVICE) : StoredStacks.services(view, stack)).stream()
         .flatMap(service -> NeededImage.all(service.getSpec(), true))
         .flatMap(image -> backups.stream().filter(backup -> backup.getImage().getReference().equals(image.reference()))
-            .map(backup -> ofImage(backup, image, isAdmin)))
+            .map(backup -> ofImage(backup, image, isAdmin, view)))
         .sorted(Comparator.comparing(DataProtection::getStack).thenComparing(DataProtection::getName))
         .collect(Collectors.toMap(row -> row.toBuilder().clearStack().build(), row -> row, (first, _) -> first,
             LinkedHashMap::new)).values().stream().toList();
   }
 
-  private static DataProtection ofImage(ImageBackup backup, NeededImage image, boolean isAdmin) {
+  private static DataProtection ofImage(ImageBackup backup, NeededImage image, boolean isAdmin, StoreView view) {
     DataProtection.Builder row = DataProtection.newBuilder().setIsImage(true).setName(ImageBackupRecord.shown(image.name()))
         .setStack(Stack.of(image.spec().getAnnotations())).setBackupTarget(backup.getTarget())
         .setIsPending(!backup.hasSavedAt() && backup.getError().isEmpty())
         .setNote(ImageBackupRecord.problem(backup).map(text -> isAdmin ? text : "it has a problem").orElse(""));
-    return (backup.hasSavedAt() ? row.setBackupTime(backup.getSavedAt()) : row).build();
+    if (!backup.hasSavedAt()) {
+      return row.build();
+    }
+    // In a larger swarm, other nodes keep copies of an image.
+    boolean isOnOnlyNode = view.all(Table.NODE).size() == 1
+        && Targets.named(backup.getTarget(), view).filter(target -> !target.getNodeId().isEmpty()).isPresent();
+    if (isOnOnlyNode && row.getNote().isEmpty()) {
+      return row.setNote(onSameNode(backup.getTarget())).setIsUnsafe(true).build();
+    }
+    return row.setBackupTime(backup.getSavedAt()).build();
   }
 
   private static Optional<String> targetOnHome(StackData data, VolumeBackupPlan plan) {
-    String home = Runs.claim(data.name(), data.view()).getNodeId();
+    String home = BackedUpVolumes.claim(data.name(), data.view()).getNodeId();
     return BackedUpVolumes.target(data.name(), plan.getTarget(), data.view())
         .filter(target -> !home.isEmpty() && target.getNodeId().equals(home))
-        .map(target -> "target " + target.getName() + " is on the same node, and would be lost with it");
+        .map(target -> onSameNode(target.getName()));
+  }
+
+  private static String onSameNode(String target) {
+    return "target " + target + " is on the same node, and would be lost with it";
   }
 
   private static String cost(StackData data, VolumeBackupPlan plan) {

@@ -25,7 +25,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Deletes the volumes that restores leave behind, for {@link VolumeBackups} and on its thread. */
+/** Deletes the volumes that restores leave behind, for {@link BackupLoop} and on its thread. */
 final class ReplacedVolumes {
 
   private static final Logger log = LoggerFactory.getLogger(ReplacedVolumes.class);
@@ -62,7 +62,7 @@ final class ReplacedVolumes {
       } else if (now.isBefore(WireTime.instant(data.getUntil()))) {
         state.addReplaced(data);
       } else {
-        tryRemove(data, node.get(), Runs.claim(state.getVolume(), view), now).ifPresent(state::addReplaced);
+        tryRemove(data, node.get(), BackedUpVolumes.claim(state.getVolume(), view), now).ifPresent(state::addReplaced);
       }
     }
     return state.getReplacedList().stream().map(data -> WireTime.instant(data.getUntil())).filter(now::isBefore)
@@ -71,7 +71,7 @@ final class ReplacedVolumes {
 
   /** Whether to keep the data permanently: a user has made it a home, or has unpinned the home that replaced it. */
   private static boolean isReclaimed(ReplacedData data, String volume, StoreView view) {
-    String home = Runs.claim(volume, view).getNodeId();
+    String home = BackedUpVolumes.claim(volume, view).getNodeId();
     boolean isHome = data.getVolume().equals(volume)
         ? Homes.on(data.getNodeId(), view).stream().anyMatch(other -> other.localName().equals(VolumeNames.local(volume)))
         : Homes.named(data.getVolume(), view).isPresent();
@@ -88,7 +88,7 @@ final class ReplacedVolumes {
     if (NodeFitness.down(node) || data.getAway()) {
       // A lost home node that returns may have newer data than the backup.
       return Optional.of(data.toBuilder().setAway(NodeFitness.down(node))
-          .setUntil(WireTime.timestamp(now.plus(NodeFitness.down(node) ? RETRY : Runs.RETENTION))).build());
+          .setUntil(WireTime.timestamp(now.plus(NodeFitness.down(node) ? RETRY : RestoreSteps.RETENTION))).build());
     }
     if (removal == null || !removal.home().equals(home)) {
       start(data, home, data.getDisposable(), now);

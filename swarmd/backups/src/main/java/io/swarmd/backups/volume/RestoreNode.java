@@ -1,12 +1,15 @@
 package io.swarmd.backups.volume;
 
 import io.swarmd.api.Node;
+import io.swarmd.api.v1.BackupOperation;
+import io.swarmd.api.v1.BackupOperation.Kind;
 import io.swarmd.api.v1.VolumeBackupRequest;
 import io.swarmd.backups.target.Targets;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.controlapi.data.VolumeUses;
 import io.swarmd.model.access.TeamNodes;
 import io.swarmd.model.data.Home;
+import io.swarmd.model.data.HostPaths;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
@@ -14,6 +17,7 @@ import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.access.Teams;
+import io.swarmd.store.backup.VolumeRuns;
 import io.swarmd.store.data.Homes;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +54,7 @@ final class RestoreNode {
             + ", so the tasks of volume " + volume + " could not start there: activate it, or choose another node with --node");
       }
       for (Home other : Homes.on(node.getId(), view)) {
-        if (other.localName().equals(VolumeNames.local(volume))) {
+        if (other.localName().equals(VolumeNames.local(volume)) || sharesFiles(volume, other.name())) {
           throw Refusal.failedPrecondition("node " + NodeName.of(node) + " has " + VolumeNames.describe(other.name())
               + ": choose another node with --node");
         }
@@ -59,6 +63,7 @@ final class RestoreNode {
         throw Refusal.failedPrecondition(why + ": change the constraint first, or choose another node with --node");
       });
     }
+    requireNoOtherRestore(volume, node, view);
     // Without a home it is unknown which tasks must stop.
     if (Homes.named(volume, view).isEmpty() && view.all(Table.TASK).stream()
         .anyMatch(task -> TaskStates.onAgent(task) && Homes.mountedBy(task).contains(volume))) {
@@ -66,5 +71,22 @@ final class RestoreNode {
           + volume + " NODE\"");
     }
     return node;
+  }
+
+  /** Whether two stacks would have their data in the same place of a node. */
+  private static boolean sharesFiles(String volume, String other) {
+    return VolumeNames.isDirectory(volume) && VolumeNames.isDirectory(other)
+        && !VolumeNames.owner(volume).equals(VolumeNames.owner(other))
+        && HostPaths.overlap(VolumeNames.source(volume), VolumeNames.source(other));
+  }
+
+  private static void requireNoOtherRestore(String volume, Node node, StoreView view) {
+    for (BackupOperation operation : VolumeRuns.active(view)) {
+      if (operation.getKind() == Kind.RESTORE && operation.getPartsList().stream()
+          .anyMatch(part -> part.getRun().getNodeId().equals(node.getId()) && sharesFiles(volume, part.getName()))) {
+        throw Refusal.failedPrecondition("another stack's data is being restored to " + VolumeNames.source(volume) + " on node "
+            + NodeName.of(node) + ": choose another node with --node");
+      }
+    }
   }
 }

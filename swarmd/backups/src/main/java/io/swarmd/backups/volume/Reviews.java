@@ -1,25 +1,22 @@
 package io.swarmd.backups.volume;
 
 import io.swarmd.api.v1.BackupReview;
+import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeBackupStateOrBuilder;
-import io.swarmd.api.v1.VolumeRun;
-import io.swarmd.api.v1.VolumeRun.Step;
 import io.swarmd.api.v1.VolumeStepAnswer;
-import io.swarmd.api.v1.VolumeStepCall;
 import io.swarmd.backups.target.Targets;
+import io.swarmd.model.backup.BackupAnomalies;
 import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.backup.VolumeBackup;
-import io.swarmd.model.data.Home;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.StoreView;
-import io.swarmd.store.Table;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 
-/** Keeps what nodes find out about a volume's backups in the step TIDY, and decides when a repository is checked. Pure. */
+/** Keeps what nodes find out about a volume's backups, and decides when a repository is checked. Pure. */
 final class Reviews {
 
   /** Less than a day, so that daily backups do not miss it by a minute. */
@@ -33,45 +30,48 @@ final class Reviews {
     return state.getReviewsOrDefault(target, BackupReview.getDefaultInstance());
   }
 
-  /** Adds what the node needs for TIDY. */
-  static void request(VolumeStepCall.Builder call, VolumeBackupStateOrBuilder state, StoreView view, Instant now) {
-    String target = state.getRun().getPlan().getTarget();
-    List<VolumeBackupState> all = BackedUpVolumes.states(view);
-    call.setAcceptedUntil(of(state, target).getAcceptedUntil())
-        .setHomeCreated(view.get(Table.RESOURCE, Home.id(state.getVolume())).map(home -> home.getMeta().getCreatedAt())
-            .orElse(WireTime.timestamp(now)))
-        .setCheckRepository(!of(state, target).getDamage().isEmpty() || isCheckDue(target, all, now))
-        .setReviewOnly(all.stream().map(VolumeBackupState::getRun).anyMatch(run -> isAt(Step.FETCH, target, run)));
-  }
-
-  static boolean isAt(Step step, String target, VolumeRun run) {
-    return run.getStep() == step && run.getPlan().getTarget().equals(target) && !run.hasUnreachableSince();
-  }
-
   /** One good check counts for all volumes of the target, until a restore from it fails. */
-  private static boolean isCheckDue(String target, List<VolumeBackupState> all, Instant now) {
+  static boolean isCheckDue(String target, List<VolumeBackupState> all, Instant now) {
     BackupReview last = all.stream().map(state -> of(state, target))
         .max(Comparator.comparing(review -> WireTime.instant(review.getChecked()))).orElse(BackupReview.getDefaultInstance());
     Instant checked = WireTime.instant(last.getChecked());
-    return !last.getDamage().isEmpty() || Duration.between(checked, now).abs().compareTo(CHECK_INTERVAL) >= 0
+    return all.stream().anyMatch(state -> !of(state, target).getDamage().isEmpty())
+        || Duration.between(checked, now).abs().compareTo(CHECK_INTERVAL) >= 0
         || all.stream().map(VolumeBackupState::getLastRestore).anyMatch(run -> VolumeBackup.hasFailed(run)
             && run.getPlan().getTarget().equals(target) && WireTime.instant(run.getEnded()).isAfter(checked));
   }
 
-  /** Stores the node's findings, and returns the error of the run. */
-  static String record(VolumeBackupState.Builder state, VolumeStepAnswer answer, Instant now) {
-    String target = state.getRun().getPlan().getTarget();
-    BackupReview.Builder review = of(state, target).toBuilder();
-    if (answer.hasNewest()) {
-      if (!answer.hasAnomaly()) {
-        review.clearAnomaly().setAcceptedUntil(answer.getNewest());
-      } else if (!wasAcceptedMeanwhile(answer, review)) {
-        review.setAnomaly(answer.getAnomaly());
+  /** Compares the new backup with the last one at once, so that its command can warn. The upkeep compares all. */
+  static void recordUpload(VolumeBackupState.Builder state, String target, VolumeStepAnswer answer, Instant now) {
+    BackupReview.Builder review = of(state, target).toBuilder().setCurrentAt(WireTime.timestamp(now));
+    if (answer.hasSaved()) {
+      BackupSnapshot saved = SnapshotTags.brief(answer.getSaved());
+      if (review.hasLast() && !review.hasAnomaly() && BackupAnomalies.isAnomaly(review.getLast(), saved)) {
+        review.getAnomalyBuilder().setBefore(review.getLast()).setAfter(saved);
       }
-      review.setNewest(answer.getNewest());
+      review.setLast(saved).setNewest(saved.getTime()).setCurrentAt(saved.getTime());
+    }
+    state.putReviews(target, review.build());
+  }
+
+  /** Stores the node's findings, and returns the error to report. */
+  static String recordUpkeep(VolumeBackupState.Builder state, String target, VolumeStepAnswer answer, Instant now) {
+    BackupReview.Builder review = of(state, target).toBuilder();
+    VolumeStepAnswer own = answer.getPartsOrDefault(state.getVolume(), VolumeStepAnswer.getDefaultInstance());
+    if (own.hasNewest()) {
+      if (!own.hasAnomaly()) {
+        review.clearAnomaly().setAcceptedUntil(own.getNewest());
+      } else if (!wasAcceptedMeanwhile(own, review)) {
+        review.getAnomalyBuilder().setBefore(SnapshotTags.brief(own.getAnomaly().getBefore()))
+            .setAfter(SnapshotTags.brief(own.getAnomaly().getAfter()));
+      }
+      review.setNewest(own.getNewest());
     }
     if (answer.getChecked()) {
-      review.setChecked(WireTime.timestamp(now)).setDamage(Runs.shortened(answer.getDamage()));
+      review.setChecked(WireTime.timestamp(now)).setDamage(Operation.shortened(answer.getDamage()));
+    }
+    if (answer.getError().isEmpty() && review.getDamage().isEmpty()) {
+      review.clearHasLeftovers();
     }
     if (!answer.getLocked()) {
       review.clearLockedSince();

@@ -1,29 +1,35 @@
 package io.swarmd.backups.volume;
 
-import com.google.protobuf.Timestamp;
 import io.swarmd.api.Node;
-import io.swarmd.api.Resource;
+import io.swarmd.api.v1.BackupOperation;
+import io.swarmd.api.v1.BackupOperation.Kind;
 import io.swarmd.api.v1.BackupTarget;
+import io.swarmd.api.v1.OperationPart;
 import io.swarmd.api.v1.VolumeBackupPlan;
 import io.swarmd.api.v1.VolumeBackupRequest;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
+import io.swarmd.api.v1.VolumeRun.Step;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.loop.Environment;
+import io.swarmd.model.backup.BackupOperations;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.id.ObjectId;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.node.NodeName;
 import io.swarmd.model.time.WireTime;
-import io.swarmd.store.Records;
 import io.swarmd.store.StoreView;
-import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
+import io.swarmd.store.backup.VolumeRuns;
+import io.swarmd.store.release.SwarmRelease;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
-/** Stores the backups and restores that users ask for. The transactions are not filtered by the caller's rights. */
+/** Stores the operations that users ask for. The transactions are not filtered by the caller's rights. */
 final class RunRequests {
 
   /** Each uses the volume's size in disk space for a day. */
@@ -31,34 +37,34 @@ final class RunRequests {
 
   private RunRequests() {}
 
-  static VolumeRun.Builder newRun(Environment environment) {
-    Timestamp now = WireTime.timestamp(environment.now());
-    return VolumeRun.newBuilder().setId(ObjectId.next(environment.random())).setBegan(now).setStepBegan(now);
+  /** Without a stack and parts. */
+  static BackupOperation newOperation(Kind kind, Environment environment) {
+    return Operation.create(kind, ObjectId.next(environment.random()), "", environment.now()).build();
   }
 
   /** @param mode for a volume without a plan */
-  static VolumeRun backUp(Transaction all, VolumeBackupRequest request, String mode, VolumeRun run) {
+  static OperationPart backup(VolumeBackupRequest request, String mode, StoreView all) {
     String volume = request.getVolume();
     VolumeBackupPlan plan = BackedUpVolumes.plan(volume, all).map(VolumeBackupPlan::toBuilder)
         .orElse(VolumeBackupPlan.newBuilder().setHow(mode)).setTarget(target(request, false, all).getName()).build();
-    Optional<String> lostHome =
-        BackedUpVolumes.home(volume, all).filter(NodeFitness::down).map(home -> "node " + NodeName.of(home) + " is down");
-    BackedUpVolumes.obstacle(volume, plan, all).or(() -> lostHome).ifPresent(why -> {
-      throw Refusal.failedPrecondition("cannot back up volume " + volume + ": " + why);
-    });
-    return begin(all, volume, run.toBuilder().setPlan(plan).build());
+    Optional<Node> home = BackedUpVolumes.home(volume, all);
+    Optional<String> obstacle = BackedUpVolumes.obstacle(volume, plan, all)
+        .or(() -> home.filter(NodeFitness::down).map(node -> "node " + NodeName.of(node) + " is down"));
+    if (obstacle.isPresent()) {
+      throw Refusal.failedPrecondition("cannot back up volume " + volume + ": " + obstacle.get());
+    }
+    return OperationPart.newBuilder().setName(volume).setRun(VolumeRun.newBuilder().setPlan(plan)).build();
   }
 
-  static VolumeRun test(Transaction all, VolumeBackupRequest request, VolumeRun run) {
+  static OperationPart test(VolumeBackupRequest request, StoreView all) {
     String volume = request.getVolume();
-    VolumeBackupPlan plan = VolumeBackupPlan.newBuilder().setTarget(target(request, false, all).getName()).build();
+    String target = target(request, false, all).getName();
     Optional<Node> home = BackedUpVolumes.home(volume, all).filter(node -> !NodeFitness.down(node));
-    Optional<String> obstacle = home.isEmpty() ? Optional.of("no node that is up has it")
-        : BackedUpVolumes.inability(home.get());
+    Optional<String> obstacle = home.isEmpty() ? Optional.of("no node that is up has it") : BackedUpVolumes.inability(home.get());
     if (obstacle.isPresent()) {
       throw Refusal.failedPrecondition("cannot test the backup of " + VolumeNames.describe(volume) + ": " + obstacle.get());
     }
-    return begin(all, volume, run.toBuilder().setPlan(plan).setIsTest(true).build());
+    return TestSteps.part(volume, target);
   }
 
   static String source(VolumeBackupRequest request) {
@@ -70,42 +76,89 @@ final class RunRequests {
     String volume = request.getVolume();
     String name = !request.getTarget().isEmpty() ? request.getTarget()
         : BackedUpVolumes.plan(source(request), view).map(VolumeBackupPlan::getTarget).orElse("");
-    return BackedUpVolumes.target(volume, name, view).or(() -> BackedUpVolumes.targetOf("", name, view).filter(_ -> adminReads))
+    return BackedUpVolumes.target(volume, name, view)
+        .or(() -> adminReads ? BackedUpVolumes.targetOf("", name, view) : Optional.empty())
         .orElseThrow(() -> Refusal.failedPrecondition(BackedUpVolumes.noTarget(volume, name, view)));
   }
 
-  static VolumeBackupState.Builder state(StoreView all, String volume) {
-    return Records.get(all, Table.RESOURCE, VolumeBackup.id(volume)).flatMap(VolumeBackup::of).map(VolumeBackupState::toBuilder)
-        .orElse(VolumeBackupState.newBuilder().setVolume(volume));
+  /** With its run in progress. */
+  static VolumeBackupState state(String volume, StoreView all) {
+    return VolumeRuns.withRun(new BackupRecords(all, Instant.EPOCH).state(volume).build(), all);
   }
 
-  static VolumeBackupState put(Transaction all, VolumeBackupState.Builder state) {
-    Optional<Resource> stored = all.get(Table.RESOURCE, VolumeBackup.id(state.getVolume()));
-    Records.put(all, Table.RESOURCE, VolumeBackup.resource(state.build(), stored));
-    return state.build();
+  /** Stores an operation on one volume, and returns its run. */
+  static VolumeRun begin(BackupOperation created, OperationPart part, Transaction all) {
+    String stack = StackData.of(part.getName(), all).stack();
+    return BackupOperations.run(begin(created.toBuilder().setStack(stack).addParts(part).build(), all), part);
   }
 
-  static VolumeRun begin(Transaction all, String volume, VolumeRun run) {
-    VolumeBackupState.Builder state = state(all, volume);
-    if (state.hasRun()) {
-      if (!preempts(run, state.getRun())) {
-        throw Refusal.failedPrecondition(VolumeNames.describe(volume) + " is busy: "
-            + VolumeBackup.status(state.build(), Instant.EPOCH) + ": wait, or run \"swarmctl volume cancel " + volume + "\"");
+  static BackupOperation begin(BackupOperation next, Transaction all) {
+    Optional<String> upgrade = SwarmRelease.refusal(all, "a " + BackupOperations.kind(next));
+    if (upgrade.isPresent()) {
+      throw Refusal.failedPrecondition(upgrade.get());
+    }
+    BackupRecords records = new BackupRecords(all, WireTime.instant(next.getBegan()));
+    for (BackupOperation current : VolumeRuns.active(all)) {
+      if (overlap(next, current)) {
+        makeWay(next, records.edit(current));
+      } else if (next.getKind() == Kind.RESTORE && current.getKind() == Kind.UPKEEP && current.getStep() != Step.WAIT
+          && next.getPartsList().stream().anyMatch(part -> targetOf(part).equals(targetOf(current.getParts(0))))) {
+        records.edit(current).data().setCancelReason(VolumeBackup.CANCELLED);
       }
-      Runs.abandon(state, VolumeBackup.CANCELLED, WireTime.instant(run.getBegan()));
     }
-    if (run.getStep() == VolumeRun.Step.FETCH && state.getReplacedCount() >= MAX_REPLACED) {
-      throw Refusal.failedPrecondition("volume " + volume + " was restored too often within a day");
+    for (OperationPart part : next.getPartsList()) {
+      if (part.getDownloadsCount() > 0 && records.state(part.getName()).getReplacedCount() >= MAX_REPLACED) {
+        throw Refusal.failedPrecondition("volume " + part.getName() + " was restored too often within a day");
+      }
     }
-    return put(all, state.setRun(run)).getRun();
+    records.edit(next);
+    records.storeIn(all);
+    return next;
   }
 
-  /** A restore replaces a queued backup, and a run on another node that is lost. A test gives way to both. */
-  private static boolean preempts(VolumeRun next, VolumeRun current) {
-    if (current.getIsTest()) {
-      return !next.getIsTest();
+  private static String targetOf(OperationPart part) {
+    return part.getRun().getPlan().getTarget();
+  }
+
+  private static boolean overlap(BackupOperation next, BackupOperation current) {
+    boolean restoreOneStack = next.getKind() == Kind.RESTORE && current.getKind() == Kind.RESTORE
+        && (next.hasServices() || current.hasServices()) && next.getStack().equals(current.getStack());
+    return restoreOneStack || BackupOperations.names(next).stream()
+        .anyMatch(name -> BackupOperations.names(current).stream().anyMatch(other -> VolumeRuns.affects(name, other)));
+  }
+
+  /** A restore comes before a backup, and both before a test. It replaces a restore only if that waits for a lost node. */
+  private static void makeWay(BackupOperation next, Operation current) {
+    Kind kind = current.data().getKind();
+    if (kind == Kind.RESTORE && next.getKind() == Kind.RESTORE
+        && (current.step() == Step.VERIFY || isLeftBehind(current, next))) {
+      new RestoreSteps(current).supersede();
+    } else if (kind != Kind.RESTORE && (current.isCancelled() || next.getKind() == Kind.RESTORE
+        || (kind == Kind.TEST && next.getKind() == Kind.BACKUP))) {
+      current.data().setCancelReason(VolumeBackup.CANCELLED);
+    } else {
+      String name = current.parts().getFirst().getName();
+      throw Refusal.failedPrecondition(VolumeNames.describe(name) + " is busy: a " + BackupOperations.kind(current.data().build())
+          + " " + BackupOperations.describe(current.data().build()) + ": wait, or run \"swarmctl volume cancel " + name + "\"");
     }
-    return VolumeBackup.isRestore(next) && (current.getStep() == VolumeRun.Step.WAIT
-        || (current.hasUnreachableSince() && !current.getNodeId().equals(next.getNodeId())));
+  }
+
+  private static boolean isLeftBehind(Operation current, BackupOperation next) {
+    Set<String> lost = current.parts().stream().map(OperationPart.Builder::getRun).filter(VolumeRun::hasUnreachableSince)
+        .map(VolumeRun::getNodeId).collect(Collectors.toSet());
+    return !lost.isEmpty() && next.getPartsList().stream().noneMatch(part -> lost.contains(part.getRun().getNodeId()));
+  }
+
+  /** Cancels all that the volume has in progress, and returns the newest. */
+  static VolumeRun cancel(String volume, Transaction all) {
+    List<BackupOperation> operations = VolumeRuns.of(volume, all);
+    if (operations.isEmpty()) {
+      throw Refusal.failedPrecondition("volume " + volume + " has no backup or restore in progress");
+    }
+    BackupRecords records = new BackupRecords(all, Instant.EPOCH);
+    operations.forEach(operation -> records.edit(operation).data().setCancelReason(VolumeBackup.CANCELLED)
+        .clearIsScheduled());
+    records.storeIn(all);
+    return state(volume, all).getRun();
   }
 }

@@ -1,12 +1,15 @@
 package io.swarmd.backups.volume;
 
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Resource;
 import io.swarmd.api.v1.BackUpStackRequest;
 import io.swarmd.api.v1.BackUpStackResponse;
+import io.swarmd.api.v1.BackupOperation;
+import io.swarmd.api.v1.BackupOperation.Kind;
 import io.swarmd.api.v1.BackupPolicy;
 import io.swarmd.api.v1.BackupTarget;
+import io.swarmd.api.v1.GetBackupOperationRequest;
+import io.swarmd.api.v1.ListRestorePointsResponse;
 import io.swarmd.api.v1.ListStackDataRequest;
 import io.swarmd.api.v1.ListStackDataResponse;
 import io.swarmd.api.v1.LostNodesRequest;
@@ -17,15 +20,13 @@ import io.swarmd.api.v1.RestoreStackResponse;
 import io.swarmd.api.v1.SetBackupPolicyRequest;
 import io.swarmd.api.v1.StackBackupsGrpc;
 import io.swarmd.api.v1.VolumeBackupPlan;
-import io.swarmd.api.v1.VolumeRun;
-import io.swarmd.backups.volume.BackupChoice.Repository;
-import io.swarmd.backups.volume.LostData.Listing;
 import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.DryRun;
 import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.backup.BackupOperations;
 import io.swarmd.model.backup.BackupPolicies;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.text.VisibleText;
@@ -36,16 +37,14 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
 import io.swarmd.store.access.StoredPolicy;
+import io.swarmd.store.backup.VolumeRuns;
 import io.swarmd.store.stack.StoredStacks;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** The calls for the backups, tests and restores of whole stacks, on the leader. Members have their stacks. */
 public final class StackBackupsService extends StackBackupsGrpc.StackBackupsImplBase {
@@ -54,12 +53,12 @@ public final class StackBackupsService extends StackBackupsGrpc.StackBackupsImpl
   private final Calls calls;
   private final Store store;
   private final Executor workers;
-  private final SnapshotLister lister;
+  private final Repositories repositories;
   private final StoredPolicy access = new StoredPolicy();
 
-  public StackBackupsService(ManagerContext manager, SnapshotLister lister) {
+  public StackBackupsService(ManagerContext manager, Repositories repositories) {
     this.workers = manager.workers();
-    this.lister = lister;
+    this.repositories = repositories;
     this.environment = manager.environment();
     this.calls = manager.newCalls();
     this.store = manager.store();
@@ -150,67 +149,81 @@ public final class StackBackupsService extends StackBackupsGrpc.StackBackupsImpl
 
   @Override
   public void backUpStack(BackUpStackRequest request, StreamObserver<BackUpStackResponse> observer) {
-    start(request, observer, StackRuns::backUp);
+    start(request, observer, Kind.BACKUP);
   }
 
   @Override
   public void testStackBackups(BackUpStackRequest request, StreamObserver<BackUpStackResponse> observer) {
-    start(request, observer, StackRuns::test);
+    start(request, observer, Kind.TEST);
   }
 
   private void start(BackUpStackRequest request, StreamObserver<BackUpStackResponse> observer,
-      Function<StackRuns, BackUpStackResponse> runs) {
+      Kind kind) {
     calls.write(observer, () -> {
       if (request.getStack().isEmpty()) {
         throw Refusal.invalidArgument("stack: the name is missing");
       }
       requireOwner(request.getStack());
-      VolumeRun run = newRun();
+      BackupOperation created = RunRequests.newOperation(kind, environment);
       return tx -> {
         requireStack(request.getStack(), Calls.unfiltered(tx));
-        return runs.apply(new StackRuns(Calls.unfiltered(tx), request, run));
+        return new StackRuns(Calls.unfiltered(tx), request, created).begin();
       };
     });
   }
 
-  private VolumeRun newRun() {
-    return RunRequests.newRun(environment).build();
+  @Override
+  public void getBackupOperation(GetBackupOperationRequest request, StreamObserver<BackupOperation> observer) {
+    calls.read(observer, () -> {
+      Rights rights = rights().rights();
+      return _ -> VolumeRuns.operation(request.getId(), store.view())
+          .filter(found -> rights.admin() || (found.getKind() != Kind.UPKEEP
+              && BackupOperations.names(found).stream().allMatch(name -> rights.owns(VolumeNames.owner(name)))))
+          .orElseThrow(() -> Refusal.notFound("operation", VisibleText.value(request.getId())));
+    });
+  }
+
+  /** Call this in the context of the call. */
+  private StackRestore validated(RestoreStackRequest request) {
+    StackRestore restore = new StackRestore(request, rights(), ServicesChoice.requester());
+    restore.validate();
+    return restore;
+  }
+
+  @Override
+  public void listRestorePoints(BackUpStackRequest request, StreamObserver<ListRestorePointsResponse> observer) {
+    calls.read(observer, () -> {
+      StackRestore stack =
+          validated(RestoreStackRequest.newBuilder().setStack(request.getStack()).setTarget(request.getTarget()).build());
+      return _ -> stack.list(repositories, store.view());
+    });
+  }
+
+  private Function<Transaction, RestoreStackResponse> prepare(StackRestore restore) {
+    return restore.prepare(RunRequests.newOperation(Kind.RESTORE, environment), repositories, store.view());
   }
 
   @Override
   public void restoreStack(RestoreStackRequest request, StreamObserver<RestoreStackResponse> observer) {
     calls.writeAsync(observer, () -> {
-      StackRestore restore = new StackRestore(request, rights());
-      restore.validate();
-      VolumeRun run = newRun();
-      return _ -> CompletableFuture.supplyAsync(() -> repositories(restore), workers)
-          .thenApply(repositories -> tx -> restore.begin(repositories, run, tx));
+      StackRestore restore = validated(request);
+      return _ -> CompletableFuture.supplyAsync(() -> prepare(restore), workers);
     });
   }
 
   @Override
   public void planStackRestore(RestoreStackRequest request, StreamObserver<RestoreStackResponse> observer) {
     calls.read(observer, () -> {
-      StackRestore restore = new StackRestore(request, rights());
-      restore.validate();
+      StackRestore restore = validated(request);
       return _ -> {
-        Map<String, Repository> repositories = repositories(restore);
-        return trial(restore.rights(), store.view()).write(tx -> restore.begin(repositories, newRun(), tx));
+        Function<Transaction, RestoreStackResponse> begin = prepare(restore);
+        return trial(restore.rights(), store.view()).write(begin);
       };
     });
   }
 
   private DryRun trial(DataRights caller, StoreView view) {
     return new DryRun(environment, view, caller.user().orElse(CallingUser.UNKNOWN), caller.rights());
-  }
-
-  /** Blocks. */
-  private Map<String, Repository> repositories(StackRestore restore) {
-    return restore.targets(store.view()).stream().collect(Collectors.toMap(BackupTarget::getName, this::repository));
-  }
-
-  private Repository repository(BackupTarget target) {
-    return new Repository(target.getName(), lister.snapshots(target));
   }
 
   @Override
@@ -222,23 +235,9 @@ public final class StackBackupsService extends StackBackupsGrpc.StackBackupsImpl
   public void restoreLostData(LostNodesRequest request, StreamObserver<RestoreLostDataResponse> observer) {
     calls.writeAsync(observer, () -> {
       DataRights caller = rights();
-      VolumeRun run = newRun();
-      return _ -> CompletableFuture.supplyAsync(() -> listings(request), workers).thenApply(listings -> tx ->
-          new LostData(request, Calls.unfiltered(tx)).begin(listings, run, tx, trial(caller, store.view())));
+      LostData lost = new LostData(request, ServicesChoice.requester(), environment);
+      return _ ->
+          CompletableFuture.supplyAsync(() -> lost.prepare(repositories, store.view(), trial(caller, store.view())), workers);
     });
-  }
-
-  /** Blocks. One target that fails must not keep the data of the others from being restored. */
-  private Map<String, Listing> listings(LostNodesRequest request) {
-    Map<String, Listing> listings = new HashMap<>();
-    for (BackupTarget target : new LostData(request, store.view()).targets()) {
-      try {
-        listings.put(target.getName(), new Listing(repository(target), ""));
-      } catch (StatusRuntimeException failed) {
-        listings.put(target.getName(),
-            new Listing(new Repository(target.getName(), List.of()), String.valueOf(failed.getStatus().getDescription())));
-      }
-    }
-    return listings;
   }
 }

@@ -101,6 +101,15 @@ record StackData(String name, List<Use> uses, StoreView view) {
     return Homes.named(name, view).isPresent() ? Optional.empty() : Optional.of(BackedUpVolumes.noHome(name));
   }
 
+  /** Why a backup of the whole stack lacks it, whatever its settings. */
+  Optional<String> reasonLeftOut() {
+    return BackedUpVolumes.labeledPlan(name, view).isPresent() ? Optional.empty() : omission();
+  }
+
+  boolean isDatabase() {
+    return uses.stream().anyMatch(use -> !use.mount().getReadonly() && VolumeWriter.isDatabase(use.service()));
+  }
+
   /** The mode of its backups, unless its labels choose one. */
   String mode() {
     return isListedIn(BackupLabels.LIVE_MOUNTS) ? BackupLabels.LIVE : BackupLabels.PAUSE;

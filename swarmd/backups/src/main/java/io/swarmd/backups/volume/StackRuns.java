@@ -2,51 +2,43 @@ package io.swarmd.backups.volume;
 
 import io.swarmd.api.v1.BackUpStackRequest;
 import io.swarmd.api.v1.BackUpStackResponse;
+import io.swarmd.api.v1.BackupOperation;
+import io.swarmd.api.v1.BackupOperation.Kind;
+import io.swarmd.api.v1.OperationPart;
 import io.swarmd.api.v1.VolumeBackupRequest;
-import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.controlapi.call.Refusal;
+import io.swarmd.model.backup.BackupOperations;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.store.Transaction;
-import java.util.function.Function;
 
 /**
- * Stores a backup or a restore test for each volume and directory of a stack.
+ * Stores a backup or a restore test of all volumes and directories of a stack.
  *
  * @param all not filtered by the caller's rights
  */
-record StackRuns(Transaction all, BackUpStackRequest request, VolumeRun run) {
+record StackRuns(Transaction all, BackUpStackRequest request, BackupOperation created) {
 
-  /** A static site may have only images, for which the client then waits. */
-  BackUpStackResponse backUp() {
-    BackUpStackResponse begun = begin(data -> RunRequests.backUp(all, requestFor(data), data.mode(), run));
-    return DataProtections.ofImages(request.getStack(), false, all).isEmpty() ? requireRuns(begun, "back up") : begun;
-  }
-
-  BackUpStackResponse test() {
-    return requireRuns(begin(data -> RunRequests.test(all, requestFor(data), run)), "test");
-  }
-
-  private VolumeBackupRequest requestFor(StackData data) {
-    return VolumeBackupRequest.newBuilder().setVolume(data.name()).setTarget(request.getTarget()).build();
-  }
-
-  private BackUpStackResponse begin(Function<StackData, VolumeRun> start) {
+  BackUpStackResponse begin() {
+    boolean isTest = created.getKind() == Kind.TEST;
     BackUpStackResponse.Builder response = BackUpStackResponse.newBuilder();
+    BackupOperation.Builder operation = created.toBuilder().setStack(request.getStack());
     for (StackData data : StackData.ofStack(request.getStack(), all)) {
-      if (data.omission().isEmpty() || BackedUpVolumes.labeledPlan(data.name(), all).isPresent()) {
-        response.putRuns(data.name(), start.apply(data));
+      VolumeBackupRequest one = VolumeBackupRequest.newBuilder().setVolume(data.name()).setTarget(request.getTarget()).build();
+      if (data.reasonLeftOut().isEmpty()) {
+        OperationPart part = isTest ? RunRequests.test(one, all) : RunRequests.backup(one, data.mode(), all);
+        operation.addParts(part);
+        response.putRuns(data.name(), BackupOperations.run(created, part));
       } else if (!data.isExcluded()) {
-        response.addWarnings(VolumeNames.describe(data.name()) + " is not backed up: " + data.omission().get());
+        response.addWarnings(VolumeNames.describe(data.name()) + " is not backed up: " + data.reasonLeftOut().get());
       }
     }
-    return response.build();
-  }
-
-  private BackUpStackResponse requireRuns(BackUpStackResponse begun, String verb) {
-    if (begun.getRunsCount() == 0) {
-      throw Refusal.failedPrecondition("stack " + request.getStack() + " has no data to " + verb
+    if (operation.getPartsCount() > 0) {
+      RunRequests.begin(operation.build(), all);
+    } else if (isTest || DataProtections.ofImages(request.getStack(), false, all).isEmpty()) {
+      // A static site may have only images, for which the client then waits.
+      throw Refusal.failedPrecondition("stack " + request.getStack() + " has no data to " + (isTest ? "test" : "back up")
           + ": see \"swarmctl backup ls\"");
     }
-    return begun;
+    return response.build();
   }
 }

@@ -1,26 +1,33 @@
 package io.swarmd.backups.volume;
 
+import io.swarmd.api.v1.BackupOperation;
 import io.swarmd.api.v1.RestoreStackResponse;
+import io.swarmd.api.v1.StackHistory;
+import io.swarmd.api.v1.StackRevision;
 import io.swarmd.api.v1.VolumeBackupRequest;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
+import io.swarmd.api.v1.VolumeRun.Step;
 import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.data.VolumeNames;
+import io.swarmd.model.stack.StackRecord;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Transaction;
+import io.swarmd.store.backup.VolumeRuns;
 import io.swarmd.store.data.Homes;
+import io.swarmd.store.stack.StoredStacks;
 import java.util.Comparator;
 import java.util.List;
 
 /**
- * Puts back what the last restore of a stack has replaced. Pure.
+ * Puts back the data and the services that the last restore of a stack has replaced. Pure.
  *
  * @param data the names of the stack's volumes and directories
  */
-record StackUndo(String stack, List<String> data, DataRights rights) {
+record StackUndo(StackRestore request, List<String> data) {
 
   /** A user who repeats an interrupted command expects the undo to return the original files. */
   static List<String> warningsBeforeRestore(List<VolumeBackupRequest> requests, StoreView view) {
@@ -32,25 +39,48 @@ record StackUndo(String stack, List<String> data, DataRights rights) {
             + state.getUndo().getName() + "\"").toList();
   }
 
-  RestoreStackResponse begin(VolumeRun run, Transaction tx) {
+  private String stack() {
+    return request.request().getStack();
+  }
+
+  RestoreStackResponse begin(BackupOperation created, Transaction tx) {
     Transaction all = Calls.unfiltered(tx);
+    endCheck(created, all);
     List<VolumeBackupState> restored = restoredTogether(all);
     requireSameNodes(restored, all);
     List<VolumeBackupRequest> requests = restored.stream().filter(VolumeBackup::canUndo)
         .map(state -> VolumeBackupRequest.newBuilder().setVolume(state.getVolume()).build()).toList();
-    requests.forEach(rights::requireFiles);
-    RestoreStackResponse.Builder response = RestoreStackResponse.newBuilder();
-    requests.forEach(one -> response.addRestores(
-        JointRestores.describe(one.getVolume(), RestoreRequests.undo(one, JointRestores.joined(run, one, requests), tx), all)));
+    requests.forEach(request.rights()::requireFiles);
+    ServicesChoice services = servicesBefore(restored.getFirst().getLastRestore().getId(), all);
+    RestoreStackResponse.Builder response = request.response(services);
+    BackupOperation.Builder undo = request.withServices(created, services, all).toBuilder();
+    requests.forEach(one -> undo.addParts(RestoreRequests.undo(one, created, tx)));
+    RunRequests.begin(undo.build(), all);
+    undo.getPartsList().forEach(part -> response.addRestores(RestoreRequests.describe(created, part, all)));
     return response.build();
+  }
+
+  /** Nobody has to wait for the check of a restore to fail. */
+  private void endCheck(BackupOperation undo, Transaction all) {
+    BackupRecords records = new BackupRecords(all, WireTime.instant(undo.getBegan()));
+    VolumeRuns.ofStack(stack(), all).stream().filter(restore -> restore.getStep() == Step.VERIFY)
+        .forEach(restore -> records.edit(restore).end());
+    records.storeIn(all);
+  }
+
+  private ServicesChoice servicesBefore(String restoreId, StoreView view) {
+    ServicesChoice current = ServicesChoice.current(stack(), "the data before the last restore");
+    StackHistory history = StoredStacks.history(view, stack()).orElse(StackHistory.getDefaultInstance());
+    long base = StackRecord.requestedBy(history, restoreId).map(StackRevision::getBase).orElse(0L);
+    return request.keepsServices() || base == 0 ? current : current.withRevision(base, view);
   }
 
   private List<VolumeBackupState> restoredTogether(StoreView view) {
     List<VolumeBackupState> states = data.stream().flatMap(name -> BackedUpVolumes.state(name, view).stream()).toList();
     VolumeRun last = states.stream().filter(VolumeBackup::canUndo).map(VolumeBackupState::getLastRestore)
         .max(Comparator.comparing(restore -> WireTime.instant(restore.getBegan())))
-        .filter(restore -> restore.getStep() == VolumeRun.Step.SWAP).orElseThrow(() ->
-            Refusal.failedPrecondition("stack " + stack + " has no restore to undo: replaced files are kept for a day"));
+        .filter(restore -> restore.getStep() == Step.SWAP && restore.getError().isEmpty()).orElseThrow(() ->
+            Refusal.failedPrecondition("stack " + stack() + " has no restore to undo: replaced files are kept for a day"));
     return states.stream()
         .filter(state -> state.getLastRestore().getId().equals(last.getId()) && state.getLastRestore().getError().isEmpty())
         .toList();

@@ -1,56 +1,32 @@
 package io.swarmd.backups.volume;
 
-import io.swarmd.api.Node;
-import io.swarmd.api.v1.VolumeBackupState;
-import io.swarmd.api.v1.VolumeClaim;
-import io.swarmd.api.v1.VolumeRun;
-import io.swarmd.api.v1.VolumeRun.Step;
+import io.swarmd.api.v1.BackupOperation.Kind;
+import io.swarmd.api.v1.OperationPart;
 import io.swarmd.api.v1.VolumeStepCall;
-import io.swarmd.model.backup.BackupLabels;
-import io.swarmd.model.backup.VolumeBackup;
-import io.swarmd.model.time.WireTime;
+import io.swarmd.model.node.NodeName;
 import io.swarmd.store.StoreView;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.Optional;
+import io.swarmd.store.Table;
 
-/** Builds the leader's request for the current step of a run. Pure. */
+/** Builds the leader's request for the current step of an operation. Pure. */
 final class StepRequests {
 
   private StepRequests() {}
 
-  static VolumeStepCall of(VolumeBackupState.Builder state, Node node, StoreView view, Instant now) {
-    String volume = state.getVolume();
-    VolumeRun run = state.getRun();
-    VolumeStepCall.Builder call = VolumeStepCall.newBuilder().setVolume(volume).setSwarmId(BackedUpVolumes.swarmId(view))
-        .setRun(run).setClaim(Runs.claim(volume, view));
-    StackData data = StackData.of(volume, view);
-    call.setStack(data.stack()).putAllVolumeOptions(data.bindOptions());
-    BackedUpVolumes.target(volume, run, view)
-        .filter(target -> VolumeBackup.isRestore(run) || run.getIsTest() || !target.getReadOnly()).ifPresent(call::setTarget);
-    VolumeTasks.of(volume, node.getId(), view).forDump().ifPresent(task -> call.setTaskId(task.getId()));
-    if (run.getStep() == Step.SAVE && run.hasStopDeadline()) {
-      Instant deadline = WireTime.instant(run.getStopDeadline());
-      call.setDowntimeLeft(WireTime.span(now.isBefore(deadline) ? Duration.between(now, deadline) : Duration.ZERO));
-    } else if (run.getStep() == Step.SAVE && BackupLabels.pausesTasks(run.getPlan()) && !data.stack().isEmpty()) {
-      StackData.ofStack(data.stack(), view).stream().filter(other -> !other.name().equals(volume))
-          .forEach(other -> sameMoment(other, run).ifPresent(call::addTogether));
-    } else if (run.getIsTest()) {
-      call.clearTaskId();
-      VolumeTasks.of(volume, node.getId(), view).forTest().ifPresent(task -> call.setTaskId(task.getId())
-          .setTest(RestoreTestRequests.of(task, view)));
-    } else if (run.getStep() == Step.TIDY) {
-      Reviews.request(call, state, view, now);
+  static VolumeStepCall of(Operation operation, Steps steps, Job job) {
+    StoreView view = operation.view();
+    String swarmId = BackedUpVolumes.swarmId(view);
+    VolumeStepCall.Builder call = VolumeStepCall.newBuilder().setVolume(job.first().getName()).setSwarmId(swarmId)
+        .setStack(operation.data().getStack()).setRun(operation.run(job.first()))
+        .setNodeName(NodeName.of(view.get(Table.NODE, job.nodeId()), job.nodeId()));
+    boolean writes = operation.data().getKind() == Kind.BACKUP || operation.data().getKind() == Kind.UPKEEP;
+    BackedUpVolumes.target(job.first(), view).filter(target -> !writes || !target.getReadOnly()).ifPresent(call::setTarget);
+    for (OperationPart.Builder part : job.parts().stream().filter(each -> !each.getName().isEmpty()).toList()) {
+      call.addPartsBuilder().setVolume(part.getName()).setSwarmId(swarmId).setStack(call.getStack()).setRun(operation.run(part))
+          .setClaim(BackedUpVolumes.claim(part.getName(), view))
+          .putAllVolumeOptions(StackData.of(part.getName(), view).bindOptions())
+          .setVersion(part.getVersion()).addAllDownloads(part.getDownloadsList());
     }
+    steps.request(job, call);
     return call.build();
-  }
-
-  /** Runs that a schedule or a command starts together have the same id. */
-  private static Optional<VolumeStepCall> sameMoment(StackData other, VolumeRun run) {
-    VolumeClaim claim = Runs.claim(other.name(), other.view());
-    return BackedUpVolumes.state(other.name(), other.view()).map(VolumeBackupState::getRun)
-        .filter(its -> its.getId().equals(run.getId()) && its.getStep() != Step.TIDY && BackupLabels.pausesTasks(its.getPlan())
-            && claim.getNodeId().equals(run.getNodeId()))
-        .map(its -> VolumeStepCall.newBuilder().setVolume(other.name()).setRun(its).setClaim(claim).build());
   }
 }

@@ -8,10 +8,12 @@ import io.swarmd.api.v1.FolderAnswer;
 import io.swarmd.api.v1.FolderCall;
 import io.swarmd.api.v1.ImageBackup;
 import io.swarmd.api.v1.OpenConnection;
+import io.swarmd.api.v1.OperationPart;
 import io.swarmd.api.v1.TargetFoldersGrpc;
 import io.swarmd.api.v1.UseFolderRequest;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
+import io.swarmd.api.v1.VolumeRun.Step;
 import io.swarmd.backups.target.Targets;
 import io.swarmd.dispatcher.connection.NodeRpc;
 import io.swarmd.identity.Caller;
@@ -22,6 +24,7 @@ import io.swarmd.model.node.NodeName;
 import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.backup.VolumeRuns;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -71,12 +74,22 @@ public final class TargetDirectoriesService extends TargetFoldersGrpc.TargetFold
 
   /** Empty unless the caller may use the target now. */
   static Optional<BackupTarget> targetFor(UseFolderRequest request, String caller, StoreView view) {
-    Stream<VolumeRun> runs = ImageBackupRecord.isHost(request.getVolume())
-        ? ImageBackupRecord.read(view.get(Table.RESOURCE, ImageBackupRecord.ID)).stream().map(ImageBackup::getRun)
-        : BackedUpVolumes.state(request.getVolume(), view).stream().map(VolumeBackupState::getRun);
-    return runs.filter(run -> run.getNodeId().equals(caller) && run.getPlan().getTarget().equals(request.getTarget())).findFirst()
-        .flatMap(_ -> Targets.named(request.getTarget(), view)).filter(target -> !target.getNodeId().isEmpty())
+    if (runs(request.getVolume(), view).noneMatch(run -> run.getNodeId().equals(caller)
+        && run.getPlan().getTarget().equals(request.getTarget()))) {
+      return Optional.empty();
+    }
+    return Targets.named(request.getTarget(), view).filter(target -> !target.getNodeId().isEmpty())
         .filter(target -> !target.getReadOnly() || onlyReads(request.getCall()));
+  }
+
+  /** Those of the volume come first, so that most calls read no others. Upkeep and the images of a restore have no volume. */
+  private static Stream<VolumeRun> runs(String volume, StoreView view) {
+    Stream<VolumeRun> own = ImageBackupRecord.isHost(volume)
+        ? ImageBackupRecord.read(view.get(Table.RESOURCE, ImageBackupRecord.ID)).stream().map(ImageBackup::getRun)
+        : VolumeRuns.state(volume, view).stream().map(VolumeBackupState::getRun);
+    return Stream.concat(own, Stream.of(view).flatMap(all -> VolumeRuns.active(all).stream())
+        .filter(operation -> operation.getStep() != Step.WAIT).flatMap(operation -> operation.getPartsList().stream())
+        .map(OperationPart::getRun));
   }
 
   private static boolean onlyReads(FolderCall call) {

@@ -1,14 +1,14 @@
 package io.swarmd.backups.volume;
 
-import static io.swarmd.backups.volume.RunRequests.put;
 import static io.swarmd.backups.volume.RunRequests.source;
-import static io.swarmd.backups.volume.RunRequests.state;
 import static io.swarmd.backups.volume.RunRequests.target;
 
 import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.swarmd.api.v1.BackupOperation;
+import io.swarmd.api.v1.BackupOperation.Kind;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.ChangePlan;
 import io.swarmd.api.v1.DumpPart;
@@ -26,6 +26,7 @@ import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.access.Rights;
 import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.backup.SnapshotHistory;
 import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.data.VolumeNames;
@@ -49,18 +50,18 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
   private final Calls calls;
   private final Store store;
   private final Executor workers;
-  private final SnapshotLister lister;
+  private final Repositories repositories;
   private final Function<BackupTarget, Restic> restic;
   private final StoredPolicy policy = new StoredPolicy();
   /** A dump lasts as long as its reader wants, so it shares no permits with lists and restores. */
   private final Semaphore dumpPermits = new Semaphore(4, true);
 
-  public VolumeBackupsService(ManagerContext manager, SnapshotLister lister, Function<BackupTarget, Restic> restic) {
+  public VolumeBackupsService(ManagerContext manager, Repositories repositories, Function<BackupTarget, Restic> restic) {
     this.environment = manager.environment();
     this.calls = manager.newCalls();
     this.store = manager.store();
     this.workers = manager.workers();
-    this.lister = lister;
+    this.repositories = repositories;
     this.restic = restic;
   }
 
@@ -79,27 +80,27 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
 
   private Function<Transaction, VolumeRun> backUp(VolumeBackupRequest request) {
     rights().requireFiles(request);
-    VolumeRun run = newRun().build();
+    BackupOperation created = RunRequests.newOperation(Kind.BACKUP, environment);
     // Earlier releases stopped the tasks of a volume without labels.
     String mode = VolumeNames.isDirectory(request.getVolume()) ? BackupLabels.PAUSE : BackupLabels.STOP;
-    return tx -> RunRequests.backUp(Calls.unfiltered(tx), request, mode, run);
+    return tx -> RunRequests.begin(created, RunRequests.backup(request, mode, Calls.unfiltered(tx)), Calls.unfiltered(tx));
   }
 
-  private VolumeRun.Builder newRun() {
-    return RunRequests.newRun(environment);
+  private Function<Transaction, VolumeRun> restore(VolumeBackupRequest request, ListVolumeBackupsResponse list) {
+    BackupOperation created = RunRequests.newOperation(Kind.RESTORE, environment);
+    return tx -> RunRequests.begin(created, RestoreRequests.restore(request, created, list, tx), Calls.unfiltered(tx));
   }
 
   @Override
   public void restoreVolume(VolumeBackupRequest request, StreamObserver<VolumeRun> observer) {
     calls.writeAsync(observer, () -> {
       rights().requireFiles(request);
-      VolumeRun run = newRun().build();
       boolean isAdmin = rights().isAdmin();
       return visible -> {
         BackupTarget target = target(request, isAdmin, store.view());
         RestoreNode.of(request, store.view(), visible);
         return CompletableFuture.supplyAsync(() -> list(request, target), workers)
-            .thenApply(list -> tx -> RestoreRequests.restore(request, run, list, tx));
+            .thenApply(list -> restore(request, list));
       };
     });
   }
@@ -126,7 +127,7 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
     if (list.getSnapshotsList().stream().anyMatch(one -> one.getId().equals(request.getSnapshot()) && SnapshotTags.isDump(one))) {
       throw Refusal.failedPrecondition("this backup is a dump: pipe \"swarmctl volume restore\" into the database client");
     }
-    VolumeRun run = copy.write(tx -> RestoreRequests.restore(request, newRun().build(), list, tx));
+    VolumeRun run = copy.write(restore(request, list));
     return plan.restore(run, RestoreRequests.snapshot(request, list, false), list.getSwarmId());
   }
 
@@ -134,28 +135,22 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
   public void undoVolumeRestore(VolumeBackupRequest request, StreamObserver<VolumeRun> observer) {
     calls.write(observer, () -> {
       rights().requireFiles(request);
-      VolumeRun run = newRun().build();
-      return tx -> RestoreRequests.undo(request, run, tx);
+      BackupOperation created = RunRequests.newOperation(Kind.RESTORE, environment);
+      return tx -> RunRequests.begin(created, RestoreRequests.undo(request, created, tx), Calls.unfiltered(tx));
     });
   }
 
   private ListVolumeBackupsResponse list(VolumeBackupRequest request, BackupTarget target) {
-    return RestoreRequests.list(source(request), target.getName(), lister.snapshots(target), store.view());
+    SnapshotHistory history =
+        new SnapshotHistory(source(request), BackedUpVolumes.swarmId(store.view()), repositories.snapshots(target));
+    return RestoreRequests.list(history, target.getName(), store.view());
   }
 
   @Override
   public void cancelVolumeRun(VolumeBackupRequest request, StreamObserver<VolumeRun> observer) {
     calls.write(observer, () -> {
       checkOwn(request);
-      return tx -> {
-        Transaction all = Calls.unfiltered(tx);
-        VolumeBackupState.Builder state = state(all, request.getVolume());
-        if (!state.hasRun()) {
-          throw Refusal.failedPrecondition("volume " + request.getVolume() + " has no backup or restore in progress");
-        }
-        state.getRunBuilder().setCancelReason(VolumeBackup.CANCELLED);
-        return put(all, state).getRun();
-      };
+      return tx -> RunRequests.cancel(request.getVolume(), Calls.unfiltered(tx));
     });
   }
 
@@ -165,11 +160,13 @@ public final class VolumeBackupsService extends VolumeBackupsGrpc.VolumeBackupsI
       checkOwn(request);
       return tx -> {
         Transaction all = Calls.unfiltered(tx);
-        VolumeBackupState.Builder state = state(all, request.getVolume());
+        BackupRecords records = new BackupRecords(all, environment.now());
+        VolumeBackupState.Builder state = records.state(request.getVolume());
         if (!Reviews.accept(state)) {
           throw Refusal.failedPrecondition("the backups of volume " + request.getVolume() + " have no change to accept");
         }
-        return put(all, state);
+        records.storeIn(all);
+        return state.build();
       };
     });
   }

@@ -12,9 +12,9 @@ import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.data.Home;
 import io.swarmd.model.data.VolumeNames;
-import io.swarmd.model.data.VolumeWriter;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.restart.RestartRule;
+import io.swarmd.model.service.ServiceMode;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.orchestrator.work.Writes;
 import io.swarmd.store.Index;
@@ -58,20 +58,26 @@ record VolumeTasks(String volume, List<Task> tasks, StoreView view) {
   boolean areBusy() {
     return tasks.stream().anyMatch(task ->
         (task.hasJobIteration() && TaskStates.wanted(task))
-        || service(task).map(service -> service.getUpdateStatus().getState())
-            .filter(state -> state == UpdateStatus.UpdateState.UPDATING || state == UpdateStatus.UpdateState.ROLLBACK_STARTED)
-            .isPresent());
+|| service(task).filter(VolumeTasks::isUpdating).isPresent());
   }
 
-  boolean areStarting() {
-    return tasks.stream().anyMatch(task -> TaskStates.wanted(task) && TaskStates.observed(task) < TaskState.RUNNING_VALUE);
+  static boolean isUpdating(Service service) {
+    UpdateStatus.UpdateState state = service.getUpdateStatus().getState();
+    return state == UpdateStatus.UpdateState.UPDATING || state == UpdateStatus.UpdateState.ROLLBACK_STARTED;
+  }
+
+  /** Those that a restore of the stack stops. The scheduler cannot hold the tasks of a global service. */
+  static List<Task> ofStack(String stack, StoreView view) {
+    return view.find(Index.SERVICE_BY_STACK, stack).stream().filter(service -> !ServiceMode.of(service).everyNode())
+        .flatMap(service -> view.find(Index.TASK_BY_SERVICE, service.getId()).stream()).filter(TaskStates::onAgent)
+        .filter(task -> view.get(Table.NODE, task.getNodeId()).filter(node -> !NodeFitness.down(node)).isPresent()).toList();
   }
 
   /**
    * A restart policy could treat the stop as final for a slot. In that case no task determines the slot's state, so it is
    * refilled.
    */
-  List<Unit.Write> stop() {
+  static List<Unit.Write> stop(List<Task> tasks, StoreView view) {
     List<Task> silenced = tasks.stream().filter(task -> TaskStates.wanted(task) && !task.hasJobIteration() && mayBeLast(task))
         .flatMap(task -> view.find(Index.TASK_BY_SERVICE, task.getServiceId()).stream()
             .filter(other -> other.getSlot() == task.getSlot() && !TaskStates.leaving(other)
@@ -93,27 +99,17 @@ record VolumeTasks(String volume, List<Task> tasks, StoreView view) {
   /**
    * The task for a dump command, preferably one that writes the volume. A team member's command is limited to member privileges.
    */
-  Optional<Task> forDump() {
+  Optional<Task> forDump(VolumeBackupPlan plan) {
     return tasks.stream().filter(task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING
-            && !task.hasJobIteration() && service(task).filter(service -> mayRunIn(task, service)).isPresent())
+            && !task.hasJobIteration() && service(task).filter(service -> mayRunIn(task, service, plan)).isPresent())
         .min(Comparator.comparing((Task task) -> mounts(task, volume, view).allMatch(Mount::getReadonly))
             .thenComparing(task -> task.getServiceAnnotations().getName()).thenComparingLong(Task::getSlot));
   }
 
-  /** The task whose service a restore test starts: one that writes the volume, preferably a database. */
-  Optional<Task> forTest() {
-    return tasks.stream().filter(task -> TaskStates.wanted(task) && task.getStatus().getState() == TaskState.RUNNING
-            && !task.hasJobIteration() && !mounts(task, volume, view).allMatch(Mount::getReadonly)
-            && service(task).filter(service -> BackedUpVolumes.belongsToOwner(service, volume, view)).isPresent())
-        .min(Comparator.comparing((Task task) -> !VolumeWriter.isDatabase(service(task).orElseThrow().getSpec()))
-            .thenComparing(task -> task.getServiceAnnotations().getName()).thenComparingLong(Task::getSlot));
-  }
-
   /** The command comes from the task's own service, so that no service's labels run with the privileges of another. */
-  private boolean mayRunIn(Task task, Service service) {
-    Optional<String> how = BackedUpVolumes.state(volume, view).map(state -> state.getRun().getPlan().getHow());
+  private boolean mayRunIn(Task task, Service service, VolumeBackupPlan plan) {
     return Optional.ofNullable(BackupLabels.of(service.getSpec()).get(VolumeNames.local(volume)))
-        .map(VolumeBackupPlan::getHow).equals(how)
+        .map(VolumeBackupPlan::getHow).equals(Optional.of(plan.getHow()))
         && BackedUpVolumes.belongsToOwner(service, volume, view)
         && (Teams.execRejection(task, view).isEmpty() || !Teams.isAllowedForMember(service, view));
   }

@@ -52,6 +52,7 @@ public enum RequiredRole {
       MEMBER swarmd.v1.VolumeBackups UndoVolumeRestore CancelVolumeRun AcceptVolumeBackups PlanVolumeRun
       ANY_ROLE swarmd.v1.StackBackups ListStackData
       MEMBER swarmd.v1.StackBackups SetBackupPolicy BackUpStack TestStackBackups RestoreStack PlanStackRestore
+      MEMBER swarmd.v1.StackBackups GetBackupOperation ListRestorePoints
       MEMBER swarmd.v1.Plans PlanServiceUpdate
       VIEWER swarmd.v1.Plans PlanAvailability
       VIEWER swarmd.v1.Evacuations PlanEvacuation GetEvacuation

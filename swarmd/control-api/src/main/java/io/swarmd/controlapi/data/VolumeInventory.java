@@ -29,6 +29,7 @@ import io.swarmd.store.Store;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.backup.SafeBackup;
+import io.swarmd.store.backup.VolumeRuns;
 import io.swarmd.store.data.Homes;
 import io.swarmd.store.group.ManagerGroup;
 import java.util.ArrayList;
@@ -119,7 +120,7 @@ public record VolumeInventory(Environment environment, Store store, ManagerGroup
       Homes.named(name, view).filter(Home::hasFiles).map(Home::claim).stream()
           .flatMap(claim -> problem(claim, responded.test(claim.getNodeId()), volume.getCopiesList(), view).stream()).findFirst()
           .ifPresent(problem -> volume.setProblem(problem).setState(problem).setMoving(false));
-      view.get(Table.RESOURCE, VolumeBackup.id(name)).flatMap(VolumeBackup::of)
+      VolumeRuns.state(name, view)
           .ifPresent(state -> volume.setBackupSummary(VolumeBackup.summary(state, environment.now())));
       if (volume.hasBackupSummary()) {
         SafeBackup.of(name, store.view())

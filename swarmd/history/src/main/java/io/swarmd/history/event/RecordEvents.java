@@ -1,6 +1,7 @@
 package io.swarmd.history.event;
 
 import io.swarmd.api.Resource;
+import io.swarmd.api.v1.BackupOperation;
 import io.swarmd.api.v1.CommandEnd;
 import io.swarmd.api.v1.KeptBackup;
 import io.swarmd.api.v1.ObjectStatus.Level;
@@ -9,6 +10,7 @@ import io.swarmd.api.v1.StoredEvent;
 import io.swarmd.api.v1.SwarmBackupState;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
+import io.swarmd.model.backup.BackupOperations;
 import io.swarmd.model.backup.RestoreTests;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.VolumeBackup;
@@ -33,8 +35,10 @@ final class RecordEvents {
   static List<StoredEvent.Builder> of(Optional<Resource> before, Resource after, StoreView view, boolean byUser) {
     return switch (after.getKind()) {
       case VolumeBackup.KIND -> VolumeBackup.of(after).map(state ->
-          volumeRuns(before.flatMap(VolumeBackup::of).orElse(VolumeBackupState.getDefaultInstance()), state, byUser))
+          volumeRuns(before.flatMap(VolumeBackup::of).orElse(VolumeBackupState.getDefaultInstance()), state))
           .orElse(List.of());
+      case BackupOperations.KIND ->
+          byUser && before.isEmpty() ? BackupOperations.of(after).map(RecordEvents::started).orElse(List.of()) : List.of();
       case Home.KIND -> before.flatMap(Home::of)
           .flatMap(old -> Home.of(after).flatMap(home -> volumeMove(old, home, view))).stream().toList();
       case SwarmBackupRecord.ID -> swarmBackups(SwarmBackupRecord.read(before), SwarmBackupRecord.read(Optional.of(after)));
@@ -47,12 +51,14 @@ final class RecordEvents {
     return view.get(Table.SERVICE, id).map(service -> EventSubject.service(service.getSpec().getAnnotations()));
   }
 
-  private static List<StoredEvent.Builder> volumeRuns(VolumeBackupState before, VolumeBackupState after, boolean byUser) {
+  private static List<StoredEvent.Builder> started(BackupOperation operation) {
+    return operation.getPartsList().stream().map(part -> EventSubject.volume(part.getName())
+        .event(EventType.BACKUP, Level.PROGRESS, describe(BackupOperations.run(operation, part)) + " started")).toList();
+  }
+
+  private static List<StoredEvent.Builder> volumeRuns(VolumeBackupState before, VolumeBackupState after) {
     EventSubject volume = EventSubject.volume(after.getVolume());
     List<StoredEvent.Builder> events = new ArrayList<>();
-    if (byUser && isNew(before.getRun(), after.getRun())) {
-      events.add(volume.event(EventType.BACKUP, Level.PROGRESS, describe(after.getRun()) + " started"));
-    }
     if (isNew(before.getLastBackup(), after.getLastBackup())) {
       events.add(ended(volume, after.getLastBackup()));
     }

@@ -8,7 +8,9 @@ import io.swarmd.api.Service;
 import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus;
+import io.swarmd.api.v1.BackupOperation;
 import io.swarmd.api.v1.CountChange;
+import io.swarmd.api.v1.OperationPart;
 import io.swarmd.api.v1.RestoreTestResult;
 import io.swarmd.api.v1.StackHistory;
 import io.swarmd.api.v1.StackRevision;
@@ -16,6 +18,7 @@ import io.swarmd.api.v1.StoredEvent;
 import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.loop.SimulatedEnvironment;
+import io.swarmd.model.backup.BackupOperations;
 import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.reason.UpdateReason;
 import io.swarmd.model.record.InternalResources;
@@ -136,16 +139,27 @@ class ChangeEventsTest {
     assertThat(texts(Table.SERVICE, before, service.build())).containsExactly("autoscaled from 4 to 8 tasks, as CPU was at 135%");
   }
 
+  private static Resource operation(BackupOperation.Kind kind, VolumeRun run) {
+    return BackupOperations.resource(BackupOperation.newBuilder().setId(run.getId()).setKind(kind)
+        .addParts(OperationPart.newBuilder().setName("db").setRun(run)).build(), Optional.empty());
+  }
+
+  private List<String> textsOfNew(Resource resource) {
+    Change<Resource> change = new Change.Created<>(Table.RESOURCE, resource);
+    return ChangeEvents.of(change, new ChangeSet(1, List.of(change), view), "ann", Instant.EPOCH).stream()
+        .map(event -> event.getEvent().getText()).toList();
+  }
+
   @Test
   void aRestoreHasAStartAndAnEnd() {
     VolumeBackupState.Builder state = VolumeBackupState.newBuilder().setVolume("db");
     VolumeRun.Builder run = VolumeRun.newBuilder().setId("r1").setSnapshot("0123abcd");
     Resource idle = VolumeBackup.resource(state.build(), Optional.empty());
-    Resource running = VolumeBackup.resource(state.setRun(run).build(), Optional.empty());
-    Resource failed = VolumeBackup.resource(state.clearRun().setLastRestore(run.setError("disk full")).build(), Optional.empty());
+    Resource running = operation(BackupOperation.Kind.RESTORE, run.build());
+    Resource failed = VolumeBackup.resource(state.setLastRestore(run.setError("disk full")).build(), Optional.empty());
 
-    assertThat(texts(Table.RESOURCE, idle, running)).containsExactly("restore of backup 0123abcd started");
-    assertThat(texts(Table.RESOURCE, running, failed)).containsExactly("restore of backup 0123abcd failed: disk full");
+    assertThat(textsOfNew(running)).containsExactly("restore of backup 0123abcd started");
+    assertThat(texts(Table.RESOURCE, idle, failed)).containsExactly("restore of backup 0123abcd failed: disk full");
     assertThat(texts(Table.RESOURCE, failed, failed)).isEmpty();
   }
 
@@ -154,11 +168,11 @@ class ChangeEventsTest {
     VolumeRun test = VolumeRun.newBuilder().setId("r1").setIsTest(true).build();
     VolumeBackupState.Builder state = VolumeBackupState.newBuilder().setVolume("shop_db");
     Resource idle = VolumeBackup.resource(state.build(), Optional.empty());
-    Resource running = VolumeBackup.resource(state.clone().setRun(test).build(), Optional.empty());
+    Resource running = operation(BackupOperation.Kind.TEST, test);
     state.setLastTest(test).getTestedBuilder().setOutcome(RestoreTestResult.Outcome.FAILED).setReason("it exited");
 
-    assertThat(texts(Table.RESOURCE, idle, running)).containsExactly("restore test started");
-    assertThat(texts(Table.RESOURCE, running, VolumeBackup.resource(state.build(), Optional.empty())))
+    assertThat(textsOfNew(running)).containsExactly("restore test started");
+    assertThat(texts(Table.RESOURCE, idle, VolumeBackup.resource(state.build(), Optional.empty())))
         .containsExactly("restore test result: failed: it exited");
   }
 }

@@ -20,6 +20,7 @@ import io.swarmd.store.Interest;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.backup.VolumeRuns;
 import io.swarmd.store.control.AsyncCall;
 import io.swarmd.store.control.CallPolicy;
 import io.swarmd.store.control.Reconciler;
@@ -204,8 +205,8 @@ final class HomeMover extends Reconciler<String> {
   }
 
   private static boolean isQuiet(Home home, StoreView view) {
-    return Homes.tasksOn(home, view).isEmpty() && view.get(Table.RESOURCE, VolumeBackup.id(home.name())).flatMap(VolumeBackup::of)
-        .filter(state -> state.hasRun() && VolumeBackup.isRestore(state.getRun())).isEmpty();
+    return Homes.tasksOn(home, view).isEmpty()
+        && VolumeRuns.state(home.name(), view).filter(state -> VolumeBackup.isRestore(state.getRun())).isEmpty();
   }
 
   /** Returns whether the target has the whole copy. */

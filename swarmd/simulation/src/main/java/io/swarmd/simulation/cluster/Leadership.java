@@ -9,6 +9,7 @@ import io.swarmd.api.v1.TaskCommand;
 import io.swarmd.backups.BackupsFeature;
 import io.swarmd.backups.swarm.BackupKeepers;
 import io.swarmd.backups.volume.BackupNodes;
+import io.swarmd.backups.volume.Repositories;
 import io.swarmd.controlapi.data.VolumeNodes;
 import io.swarmd.dispatcher.Dispatcher;
 import io.swarmd.dispatcher.usage.UsageTracker;
@@ -54,7 +55,8 @@ final class Leadership {
 
   Leadership(ProcessEnvironment environment, Store store, ManagerGroup group, String nodeId, DriverControllers drivers,
       HostAuthorities hosts, SimulatedImages images, BackupKeepers keepers,
-      BackupNodes volumes, VolumeNodes volumeNodes, UsageTracker usage, StacksFeature stacks, Observer observer) {
+      BackupNodes volumes, Repositories repositories, VolumeNodes volumeNodes, UsageTracker usage, StacksFeature stacks,
+      Observer observer) {
     this.environment = environment;
     this.store = store;
     this.group = group;
@@ -62,7 +64,8 @@ final class Leadership {
     this.observer = observer;
     Secrets secrets = new Secrets(environment.random());
     RoutesFeature routes = new RoutesFeature(hosts, usage.proxies());
-    BackupsFeature backups = BackupsFeature.inability(volumes, keepers, secrets);
+    BackupsFeature backups = BackupsFeature.simulated(volumes, repositories, keepers, secrets)
+        .restoringWith(stacks.restorer(environment, Runnable::run));
     HomesFeature homes = new HomesFeature(volumeNodes);
     StatusBoard board = new StatusBoard(List.of(routes, backups, homes, stacks), imageCopies);
     this.statuses = board.source(environment, store, group);

@@ -10,7 +10,8 @@ import io.swarmd.api.v1.CreateHomesResponse;
 import io.swarmd.api.v1.FailedPage;
 import io.swarmd.backups.swarm.BackupKeepers;
 import io.swarmd.backups.volume.BackupNodes;
-import io.swarmd.backups.volume.SnapshotLister;
+import io.swarmd.backups.volume.Repositories;
+import io.swarmd.backups.volume.StackBackupsService;
 import io.swarmd.backups.volume.VolumeBackupsService;
 import io.swarmd.ca.service.NodeCertificateService;
 import io.swarmd.controlapi.ControlService;
@@ -72,6 +73,7 @@ public final class SimulatedManager {
   private TaskProbes probes = TaskProbes.NONE;
   private Optional<RequestCounts> proxyCounts = Optional.empty();
   private BackupNodes volumes = BackupNodes.NONE;
+  private Repositories repositories = Repositories.NONE;
   private Optional<SwarmHistory.Storage> historyStorage = Optional.empty();
   private Optional<Running> running = Optional.empty();
 
@@ -124,7 +126,7 @@ public final class SimulatedManager {
         (task, requests) -> probes.probe(task, requests), new ProxyCounts(usage),
         volumeCalls.withoutDelay(), (_, _) -> List.of(), (_, _, _) -> { });
     Leadership leadership = new Leadership(process, store, members, place(),
-        drivers, hosts, images, keepers.get(), volumes, volumeCalls.from(place()), usage, stacks, observer);
+        drivers, hosts, images, keepers.get(), volumes, repositories, volumeCalls.from(place()), usage, stacks, observer);
     ControlService control = new ControlService(process, api, members, Runnable::run);
     NetworkFeed networks = new NetworkFeed(process, store, NetworkLimits.standard());
     Optional<SwarmHistory> history = historyStorage.map(storage ->
@@ -216,15 +218,22 @@ public final class SimulatedManager {
   }
 
   /** Sets the node-side handler of backup calls; takes effect at the next start. */
-  public void setBackupNodes(BackupNodes nodes) {
+  public void setBackupNodes(BackupNodes nodes, Repositories targets) {
     volumes = nodes;
+    repositories = targets;
   }
 
   /** The API for volume backups, while the manager runs. It cannot read dumps. */
-  public Optional<VolumeBackupsService> volumeBackups(SnapshotLister lister) {
+  public Optional<VolumeBackupsService> volumeBackups() {
     return running.map(now -> new VolumeBackupsService(
-        new ManagerContext(now.process(), observer.storeOf("control-api", now.store()), members, Runnable::run), lister,
-        target -> new Restic(target, Restic.Directories.NONE)));
+        new ManagerContext(now.process(), observer.storeOf("control-api", now.store()), members, Runnable::run),
+        repositories, target -> new Restic(target, Restic.Directories.NONE)));
+  }
+
+  /** The API for stack backups, while the manager runs. */
+  public Optional<StackBackupsService> stackBackups() {
+    return running.map(now -> new StackBackupsService(
+        new ManagerContext(now.process(), observer.storeOf("control-api", now.store()), members, Runnable::run), repositories));
   }
 
   void recordHistory(SwarmHistory.Storage storage) {

@@ -58,6 +58,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -97,7 +98,7 @@ abstract class AdvisedSwarm {
     Stream.concat(cluster.places().stream(), Stream.of("w1")).forEach(cluster::addWorker);
     setBehavior(TaskBehavior.CALM);
     crashWhen(task -> task.getSpec().getContainer().getImage().contains(":bad"));
-    cluster.managers().forEach(manager -> manager.setBackupNodes(backups));
+    cluster.managers().forEach(manager -> manager.setBackupNodes(backups, backups));
     cluster.managers().forEach(manager ->
         manager.setTaskProbes((_, _) -> CompletableFuture.completedFuture(Optional.of(new Served(Set.of(), Map.of())))));
     cluster.network().conditions(Conditions.GOOD);
@@ -158,7 +159,7 @@ abstract class AdvisedSwarm {
     List<BindableService> services =
         new ArrayList<>(new AlertsFeature(new Observer() { }::webhookIsCalled, board()).services(manager));
     services.addAll(List.of(leader.control().orElseThrow(), leader.homes().orElseThrow(), leader.stacks().orElseThrow(),
-        leader.volumeBackups(backups).orElseThrow(), new RoutesService(manager, proxyReports()),
+        leader.volumeBackups().orElseThrow(), new RoutesService(manager, proxyReports()),
         stackBackups(), new AccessService(environment, store(), leader.members(), Runnable::run),
         new RemoteManager(), new StackMountsService(environment, store(), leader.members(), Runnable::run, ImageLookup.NONE),
         new LocalVolumesService(environment, store(), leader.members(), Runnable::run,
@@ -178,6 +179,31 @@ abstract class AdvisedSwarm {
 
   StackBackupsService stackBackups() {
     return new StackBackupsService(new ManagerContext(environment, store(), leader().members(), Runnable::run), backups);
+  }
+
+  <T> T call(Consumer<StreamObserver<T>> method) {
+    StreamRecorder<T> recorder = new StreamRecorder<>(new CompletableFuture<>());
+    method.accept(recorder);
+    environment.runFor(Duration.ofMillis(300));
+    return recorder.response().getNow(null);
+  }
+
+  private record StreamRecorder<T>(CompletableFuture<T> response) implements StreamObserver<T> {
+
+    @Override
+    public void onNext(T value) {
+      response.complete(value);
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      response.completeExceptionally(failure);
+    }
+
+    @Override
+    public void onCompleted() {
+      // The response has arrived.
+    }
   }
 
   ProxyReports proxyReports() {

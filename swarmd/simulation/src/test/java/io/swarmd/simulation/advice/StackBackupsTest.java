@@ -69,9 +69,8 @@ class StackBackupsTest extends AdvisedSwarm {
     createInShop("cache", "shop_cache", " --label " + BackupLabels.EXCLUDED_MOUNTS + "=/files");
     advance(HOUR);
 
-    assertThat(saves()).extracting(VolumeStepCall::getVolume).containsExactlyInAnyOrder(VOLUME, MEDIA);
-    assertThat(saves().getFirst().getTogetherList()).extracting(VolumeStepCall::getVolume)
-        .containsExactly(saves().getLast().getVolume());
+    assertThat(saves()).hasSize(1).flatMap(VolumeStepCall::getPartsList).extracting(VolumeStepCall::getVolume)
+        .containsExactlyInAnyOrder(VOLUME, MEDIA);
     assertThat(liveTasks("db")).isEqualTo(before);
     assertThat(swarmctl("backup ls shop")).containsPattern("shop_media +w1 +@hourly +pause +offsite +.* ago")
         .containsPattern("shop_cache +w1 +excluded by the label");

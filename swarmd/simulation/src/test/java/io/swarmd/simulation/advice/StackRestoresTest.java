@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Task;
+import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.DataRestore;
 import io.swarmd.api.v1.LostNodesRequest;
@@ -22,13 +22,10 @@ import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.status.NextStep;
 import io.swarmd.store.Table;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,8 +61,9 @@ class StackRestoresTest extends AdvisedSwarm {
   }
 
   private List<String> runsOfRestoredBackups() {
-    return steps(Step.FETCH).stream().flatMap(call -> backups.snapshots(TARGET).stream()
-        .filter(snapshot -> snapshot.getId().equals(call.getRun().getSnapshot()))).map(SnapshotTags::run).toList();
+    return steps(Step.FETCH).stream().flatMap(call -> call.getPartsList().stream())
+        .flatMap(part -> backups.snapshots(TARGET).stream().filter(backup -> backup.getHost().equals(part.getVolume())
+            && backup.getId().equals(part.getDownloads(0).getSnapshot()))).map(SnapshotTags::run).toList();
   }
 
   @Test
@@ -110,13 +108,43 @@ class StackRestoresTest extends AdvisedSwarm {
     List<Task> before = liveTasks("db");
     backups.errorsByVolume().put(MEDIA, "no space left");
 
-    assertThatThrownBy(() -> swarmctl("stack restore --force shop")).hasMessageContainingAll("no space left",
-        "volume shop_data: the restore failed: nothing was replaced, as the restore of volume shop_media has failed");
+    assertThatThrownBy(() -> swarmctl("stack restore --force shop")).hasMessageContaining("the restore failed: no space left");
 
     assertThat(steps(Step.SWAP)).isEmpty();
     assertThat(liveTasks("db")).isEqualTo(before);
     backups.errorsByVolume().clear();
     swarmctl("stack restore --force shop");
+  }
+
+  @Test
+  void failedSwapPutsTheOtherFilesBack() {
+    node("w1").machine().data().put(VOLUME, 5 * ROWS);
+    backups.onSuccess(call -> {
+      if (call.getRun().getStep() == Step.SWAP) {
+        backups.errorsByVolume().put(MEDIA, "input/output error");
+      }
+    });
+
+    assertThatThrownBy(() -> swarmctl("stack restore --force shop")).hasMessageContaining("input/output error");
+
+    assertThat(steps(Step.SWAP)).extracting(VolumeStepCall::getVolume).containsExactly(VOLUME, MEDIA, VOLUME);
+    assertThat(node("w1").machine().data().all().get(VOLUME)).isGreaterThanOrEqualTo(5 * ROWS);
+    backups.onSuccess(_ -> { });
+    backups.errorsByVolume().clear();
+    advance(30);
+    swarmctl("stack restore --force shop");
+  }
+
+  @Test
+  void unchangedStackIsUploadedOnlyIfTheTargetHasLostIt() {
+    String first = backups.snapshots(TARGET).getFirst().getId();
+
+    swarmctl("stack backup shop");
+    assertThat(backups.snapshots(TARGET)).extracting(BackupSnapshot::getId).containsOnly(first);
+
+    backups.forget(TARGET, first);
+    swarmctl("stack backup shop");
+    assertThat(backups.snapshots(TARGET)).extracting(BackupSnapshot::getHost).containsExactlyInAnyOrder(VOLUME, MEDIA);
   }
 
   @Test
@@ -145,13 +173,13 @@ class StackRestoresTest extends AdvisedSwarm {
   }
 
   @Test
-  void dataOfARemovedStackReturns() {
+  void removedStackReturns() {
     swarmctl("service rm db web");
     advance(20);
 
-    assertThat(swarmctl("stack restore --force shop")).contains("shop_media on w1 is restored", "Stack shop has no services");
+    assertThat(swarmctl("stack restore --force shop")).contains("shop_media on w1 is restored", "services: those of the backup");
 
-    create("db", "--mount type=volume,source=" + VOLUME + ",target=/data");
+    assertThat(liveTasks("web")).hasSize(1);
   }
 
   @Test
@@ -179,31 +207,6 @@ class StackRestoresTest extends AdvisedSwarm {
     swarmctl("node rm w1");
   }
 
-  private <T> T call(Consumer<StreamObserver<T>> method) {
-    StreamRecorder<T> recorder = new StreamRecorder<>(new CompletableFuture<>());
-    method.accept(recorder);
-    environment.runFor(Duration.ofMillis(300));
-    return recorder.response().getNow(null);
-  }
-
-  private record StreamRecorder<T>(CompletableFuture<T> response) implements StreamObserver<T> {
-
-    @Override
-    public void onNext(T value) {
-      response.complete(value);
-    }
-
-    @Override
-    public void onError(Throwable failure) {
-      response.completeExceptionally(failure);
-    }
-
-    @Override
-    public void onCompleted() {
-      // The response has arrived.
-    }
-  }
-
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {"--at 2001-01-01 shop | has no backup up to 2001-01-01", "shpo | stack shpo has no backup",
       "--at yesterday shop | --at: write a time", "--as shop shop | stack shop exists", "--as a/b shop | copy_name: a name has",
@@ -218,11 +221,12 @@ class StackRestoresTest extends AdvisedSwarm {
   void testsFollowOneScheduledBackupAWeek() {
     swarmctl("backup enable --schedule @daily");
     advance(7 * DAY);
-    assertThat(tests()).extracting(VolumeStepCall::getVolume).containsExactlyInAnyOrder(VOLUME, MEDIA);
+    assertThat(tests()).hasSize(1).flatMap(VolumeStepCall::getPartsList).extracting(VolumeStepCall::getVolume)
+        .containsExactlyInAnyOrder(VOLUME, MEDIA);
     assertThat(swarmctl("backup ls")).containsPattern("shop_data .* ago +started");
 
     advance(DAY);
-    assertThat(tests()).hasSize(4);
+    assertThat(tests()).hasSize(2);
   }
 
   @Test

@@ -33,8 +33,8 @@ final class BackupLedger extends MachineVolumes {
   private final DataSwarm swarm;
   private final Set<Protection> disabled;
   private final SimulatedVolumeBackups steps;
-  /** By the identity of the data, or by the id of another swarm's backup. */
-  private final Map<String, BackupSnapshot> lastGood = new HashMap<>();
+  /** The ids of snapshots, by the identity of the data, or by the id of another swarm's backup. */
+  private final Map<String, String> lastGood = new HashMap<>();
   private final Set<String> shrunken = new HashSet<>();
 
   BackupLedger(Environment environment, DataSwarm swarm, Set<Protection> disabled, Consumer<VolumeRun> afterStep) {
@@ -44,12 +44,13 @@ final class BackupLedger extends MachineVolumes {
     this.steps = new SimulatedVolumeBackups(environment, this, Duration.ofSeconds(2));
     steps.onSuccess(call -> {
       if (call.getRun().getStep() == Step.SAVE) {
-        saved(read(call.getRun().getNodeId(), VOLUME).orElseThrow());
+        saved(steps.snapshots(TARGET).reversed().stream().filter(backup -> backup.getHost().equals(VOLUME))
+            .filter(backup -> SnapshotTags.run(backup).equals(call.getRun().getId())).findFirst());
       }
       afterStep.accept(call.getRun());
     });
     BackupNodes nodes = disabled.contains(Protection.NODE_ENDS_RUN) ? new SilenceIsFailure(steps) : steps;
-    swarm.cluster().managers().forEach(manager -> manager.setBackupNodes(nodes));
+    swarm.cluster().managers().forEach(manager -> manager.setBackupNodes(nodes, steps));
   }
 
   private record SilenceIsFailure(BackupNodes nodes) implements BackupNodes {
@@ -73,10 +74,14 @@ final class BackupLedger extends MachineVolumes {
     return steps;
   }
 
-  private void saved(Data data) {
-    String identity = data.stamp().map(VolumeStamp::getIdentity).orElse("");
-    if (data.content() > 0) {
-      lastGood.put(identity, steps.snapshots(TARGET).getLast());
+  /** @param backup empty if the target had the same files already */
+  private void saved(Optional<BackupSnapshot> backup) {
+    if (backup.isEmpty()) {
+      return;
+    }
+    String identity = SnapshotTags.identity(backup.get());
+    if (steps.content(backup.get()) > 0) {
+      lastGood.put(identity, backup.get().getId());
       shrunken.remove(identity);
     } else {
       shrunken.add(identity);
@@ -92,14 +97,14 @@ final class BackupLedger extends MachineVolumes {
     String swarmId = disabled.contains(Protection.RETENTION_SCOPE) ? BackedUpVolumes.swarmId(swarm.view()) : "staging";
     VolumeStamp stamp = VolumeStamp.newBuilder()
         .setIdentity(Homes.named(VOLUME, swarm.view()).orElseThrow().data().identity()).build();
-    steps.add(TARGET, SnapshotTags.backup(VolumeStepCall.newBuilder().setVolume(VOLUME).setSwarmId(swarmId).build(),
-        Optional.of(stamp)), Integer.MAX_VALUE);
+    steps.addBackup(TARGET, VolumeStepCall.newBuilder().setVolume(VOLUME).setSwarmId(swarmId).build(),
+        new Data(Integer.MAX_VALUE, Optional.of(stamp)));
     BackupSnapshot added = steps.snapshots(TARGET).getLast();
-    lastGood.put(added.getId(), added);
+    lastGood.put(added.getId(), added.getId());
   }
 
   void check() {
-    if (!steps.snapshots(TARGET).containsAll(lastGood.values())) {
+    if (!steps.snapshots(TARGET).stream().map(BackupSnapshot::getId).toList().containsAll(lastGood.values())) {
       throw new AssertionError("the last good backup is gone");
     }
   }

@@ -110,7 +110,7 @@ final class CarelessOperator {
 
   private void act(Action action, App app, String node) {
     history.add(environment.now().toString().substring("2000-01-01T00:".length()) + " " + action + " " + app + " " + node);
-    VolumeBackupsService api = swarm.leader().volumeBackups(backups.steps()).orElseThrow();
+    VolumeBackupsService api = swarm.leader().volumeBackups().orElseThrow();
     VolumeBackupRequest request = VolumeBackupRequest.newBuilder().setVolume(App.DATABASE.volume()).build();
     switch (action) {
       case DEPLOY -> Stream.of(App.values()).forEach(each -> commands.deploy(newVersion(each)));

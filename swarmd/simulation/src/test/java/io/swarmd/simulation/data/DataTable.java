@@ -10,6 +10,7 @@ import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.VolumeBackupRequest;
 import io.swarmd.api.v1.VolumeBackupState;
+import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.backups.volume.BackedUpVolumes;
 import io.swarmd.backups.volume.VolumeBackupsService;
 import io.swarmd.loop.SimulatedEnvironment;
@@ -26,6 +27,7 @@ import io.swarmd.simulation.machine.MachineVolumes;
 import io.swarmd.simulation.observe.Observer;
 import io.swarmd.simulation.storage.SimulatedVolumeBackups;
 import io.swarmd.store.Table;
+import io.swarmd.store.backup.VolumeRuns;
 import io.swarmd.store.data.Homes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,7 +68,7 @@ final class DataTable implements Observer {
 
   enum Operation {
     UPDATE, ROLL_BACK, SCALE, CRASH, DRAIN, MOVE, MOVE_WITHOUT_TASK, LOSE_NODE, LOSE_LEADER, REMOVE_AND_DEPLOY,
-    BACK_UP_AND_RESTORE
+    BACK_UP_AND_RESTORE, BACK_UP_AND_RESTORE_IN_DEPLOYS
   }
 
   private final Kind kind;
@@ -91,7 +93,7 @@ final class DataTable implements Observer {
     this.commands = new Commands(swarm, Set.of());
     this.checkouts = new Checkouts(environment, swarm, directory, client == Client.OTHER_CHECKOUT);
     this.backups = new SimulatedVolumeBackups(environment, new MachineVolumes(swarm::node), Duration.ofSeconds(2));
-    swarm.cluster().managers().forEach(manager -> manager.setBackupNodes(backups));
+    swarm.cluster().managers().forEach(manager -> manager.setBackupNodes(backups, backups));
     DataSwarm.NODES.forEach(node -> swarm.disk(node).setImageVolumes(_ -> Optional.of(PATH)));
     swarm.cluster().start();
     advance(3);
@@ -218,6 +220,7 @@ final class DataTable implements Observer {
         deploy();
       }
       case BACK_UP_AND_RESTORE -> backUpAndRestore();
+      case BACK_UP_AND_RESTORE_IN_DEPLOYS -> backUpAndRestoreInDeploys();
     }
     requireRunning();
   }
@@ -260,8 +263,33 @@ final class DataTable implements Observer {
     scale(replicas());
   }
 
+  private void backUpAndRestoreInDeploys() {
+    String name = Homes.usesOf(swarm.services(App.DATABASE).getFirst(), swarm.view()).getFirst().home().name();
+    VolumeBackupRequest request = VolumeBackupRequest.newBuilder().setVolume(name).build();
+    assertThat(swarm.call(backupCalls()::backUpVolume, request)).as("the backup is accepted").isTrue();
+    deploy();
+    await(() -> VolumeRuns.of(name, swarm.view()).isEmpty());
+    requireRunning();
+    long saved = backups.content(backups.snapshots(BackupLedger.TARGET).stream().filter(backup -> backup.getHost().equals(name))
+        .toList().getLast());
+    backups.onSuccess(call -> {
+      if (call.getRun().getStep() == VolumeRun.Step.SWAP) {
+        lastWrite.put(1L, saved);
+      }
+    });
+    deploy();
+    if (!swarm.call(backupCalls()::restoreVolume, request)) {
+      requireRunning();
+      assertThat(swarm.call(backupCalls()::restoreVolume, request)).as("the restore is accepted after the deploy").isTrue();
+    }
+    await(() -> VolumeRuns.of(name, swarm.view()).isEmpty());
+    assertThat(BackedUpVolumes.state(name, swarm.view()).orElseThrow().getLastRestore())
+        .extracting(VolumeRun::getStep, VolumeRun::getError).containsExactly(VolumeRun.Step.SWAP, "");
+    backups.onSuccess(_ -> { });
+  }
+
   private VolumeBackupsService backupCalls() {
-    return swarm.leader().volumeBackups(backups).orElseThrow();
+    return swarm.leader().volumeBackups().orElseThrow();
   }
 
   private List<Task> wantedTasks() {

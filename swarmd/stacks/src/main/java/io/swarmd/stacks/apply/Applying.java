@@ -11,6 +11,7 @@ import io.swarmd.api.v1.StackRevision;
 import io.swarmd.api.v1.StackRevision.State;
 import io.swarmd.model.data.VolumeWriter;
 import io.swarmd.model.rollout.RolloutPolicy;
+import io.swarmd.model.stack.StackRecord;
 import io.swarmd.stacks.revision.ServiceTasks;
 import io.swarmd.stacks.revision.Specs;
 import io.swarmd.stacks.revision.StackView;
@@ -122,8 +123,8 @@ final class Applying implements Phase {
     if (open.isEmpty()) {
       return applied(stack, pass);
     }
-    int first = open.stream().mapToInt(Applying::order).min().orElseThrow();
-    List<DeployStep> stage = open.stream().filter(step -> order(step) == first).toList();
+    int first = open.stream().mapToInt(step -> order(revision, step)).min().orElseThrow();
+    List<DeployStep> stage = open.stream().filter(step -> order(revision, step) == first).toList();
     List<DeployStep> writes = stage.stream().filter(step -> step.getProgress() == Progress.PENDING).limit(batchSize).toList();
     if (writes.isEmpty()) {
       return await(stack, pass, stage);
@@ -138,7 +139,10 @@ final class Applying implements Phase {
   }
 
   /** Unchanged services come last, so that a broken one does not block the fix of another. */
-  private static int order(DeployStep step) {
+  private static int order(StackRevision revision, DeployStep step) {
+    if (StackRecord.isRestore(revision)) {
+      return 0;
+    }
     return switch (step.getAction()) {
       case REMOVE -> Integer.MAX_VALUE - 1;
       case KEEP -> Integer.MAX_VALUE;

@@ -9,6 +9,7 @@ import io.swarmd.api.v1.StackRevision;
 import io.swarmd.api.v1.StackRevision.State;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.loop.Environment;
+import io.swarmd.model.stack.StackRecord;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.stacks.revision.CurrentSecrets;
 import io.swarmd.stacks.revision.ServiceWriter;
@@ -70,7 +71,7 @@ final class DecisionWriter {
 
   private void beginWatch() {
     editor.snapshot(number);
-    if (revision.getRollbackTo() != 0) {
+    if (StackRecord.goesBack(revision)) {
       markBaseAsBad();
     }
     editor.revision(number).setState(State.WATCHING).clearWaitsFor()

@@ -9,6 +9,7 @@ import io.swarmd.api.v1.StackRevision.State;
 import io.swarmd.controlapi.call.Author;
 import io.swarmd.controlapi.call.Failure;
 import io.swarmd.loop.Environment;
+import io.swarmd.model.backup.BackupOperations;
 import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.rollout.RequestCounts;
 import io.swarmd.model.service.Stack;
@@ -24,6 +25,7 @@ import io.swarmd.store.StoreException;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
+import io.swarmd.store.backup.VolumeRuns;
 import io.swarmd.store.control.AsyncCall;
 import io.swarmd.store.control.CallPolicy;
 import io.swarmd.store.control.CallResult;
@@ -118,12 +120,23 @@ public final class DeployLoop extends Reconciler<String> {
       runs.remove(name);
       return;
     }
+    if (awaitsRestore(name, active.get(), view)) {
+      runs.remove(name);
+      enqueueAt(name, now.plus(TICK));
+      return;
+    }
     Run run = runs.compute(name, (_, known) -> runFor(name, active.get(), Optional.ofNullable(known)));
     enqueueAt(name, now.plus(TICK));
     if (run.write().isReady()) {
       StackView stack = new StackView(view, name);
       run.phase().next(stack, active.get(), now).ifPresent(decision -> commit(stack, active.get(), run, decision, now));
     }
+  }
+
+  /** The restore supersedes the revision, or it continues afterwards as with a new leader. */
+  private static boolean awaitsRestore(String stack, StackRevision revision, StoreView view) {
+    return VolumeRuns.ofStack(stack, view).stream().filter(restore -> !restore.getId().equals(revision.getRequestId()))
+        .anyMatch(restore -> BackupOperations.excludesDeploys(restore) || BackupOperations.holdsStack(restore));
   }
 
   private Run runFor(String stack, StackRevision revision, Optional<Run> known) {

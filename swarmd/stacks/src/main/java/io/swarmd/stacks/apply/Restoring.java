@@ -2,6 +2,7 @@ package io.swarmd.stacks.apply;
 
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.v1.DeployFailure;
 import io.swarmd.api.v1.DeployStep;
 import io.swarmd.api.v1.DeployStep.Action;
 import io.swarmd.api.v1.DeployStep.Progress;
@@ -32,6 +33,10 @@ final class Restoring implements Phase {
 
   /** A service that was broken before and was not changed is no reason to undo the rest. */
   static boolean restores(StackRevision failed) {
+    if (StackRecord.isRestore(failed)) {
+      // The data returns too only if no task has started on it.
+      return failed.getFailure().getReason() == DeployFailure.Reason.REJECTED;
+    }
     boolean wasBroken = StackRecord.step(failed, failed.getFailure().getService())
         .filter(step -> step.getAction() == Action.KEEP && !step.getWasRunning()).isPresent();
     return failed.getVerified() && failed.getBase() != 0 && !wasBroken;

@@ -2,6 +2,8 @@ package io.swarmd.stacks.apply;
 
 import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
+import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.DeployStep;
 import io.swarmd.api.v1.DeployStep.Action;
@@ -12,6 +14,7 @@ import io.swarmd.api.v1.StackRevision;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.loop.Environment;
 import io.swarmd.model.stack.StackRecord;
+import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.time.WireTime;
 import io.swarmd.model.update.RolloutTransitions;
 import io.swarmd.stacks.revision.ServiceTasks;
@@ -19,6 +22,7 @@ import io.swarmd.stacks.revision.ServiceWriter;
 import io.swarmd.stacks.revision.Specs;
 import io.swarmd.stacks.revision.StackEditor;
 import io.swarmd.stacks.revision.StackView;
+import io.swarmd.store.Index;
 import io.swarmd.store.Table;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +44,7 @@ final class StepWriter {
 
   /** A job that this revision has not started, and that its writes could break. A rollback is too urgent to wait. */
   static Optional<String> runningJob(StackView stack, StackRevision revision) {
-    if (revision.getRollbackTo() != 0) {
+    if (StackRecord.goesBack(revision)) {
       return Optional.empty();
     }
     return stack.services().stream().filter(service -> new ServiceTasks(service, stack.store()).isRunningJob())
@@ -75,12 +79,15 @@ final class StepWriter {
     // Somebody has scaled it since the revision was submitted.
     before.map(service -> service.getSpec().getReplicated()).filter(count -> count.getReplicas() != step.getReplicas())
         .ifPresent(wanted.getSpecBuilder()::setReplicated);
-    if (revision.getRollbackTo() == 0) {
+    if (!StackRecord.goesBack(revision)) {
       services.put(wanted.build());
     } else {
       services.revert(wanted.getSpec());
     }
     Service written = stack.view().service(step.getName()).orElseThrow();
+    if (StackRecord.isRestore(revision)) {
+      dropTasks(written);
+    }
     // A rollback has switched already if the old tasks were still there.
     if (step.getOverlaps() && before.isPresent() && !written.getRollout().hasKept()) {
       Service.Builder trial = RolloutTransitions.beginForDeploy(before.get(), written.toBuilder());
@@ -93,6 +100,16 @@ final class StepWriter {
     stack.step(revision.getNumber(), step.getName()).setProgress(Progress.WRITTEN).setServiceId(written.getId())
         .setWrittenAt(stack.tx().version()).setTaskDigest(Specs.taskDigest(written.getSpec()))
         .setStartedAt(WireTime.timestamp(stack.now()));
+  }
+
+  /** An update would replace them one by one, and the others would meanwhile start on the restored data. */
+  private void dropTasks(Service written) {
+    for (Task task : List.copyOf(stack.tx().find(Index.TASK_BY_SERVICE, written.getId()))) {
+      if (TaskStates.wanted(task)) {
+        stack.tx().update(Table.TASK, TaskStates.desire(task, TaskState.REMOVE));
+      }
+    }
+    stack.tx().update(Table.SERVICE, RolloutTransitions.ended(written.toBuilder()).clearUpdateStatus().build());
   }
 
   /** Pruning comes last, unless a service takes over a port or data. */

@@ -102,6 +102,7 @@ final class DeployPlan {
     revision.setVerified(verify && !options.getUnverified())
         .setRollbackTo(target.rollbackTo()).addAllNotes(target.notes()).setAcceptsChanges(options.getAcceptChanges())
         .setAuthor(author.getAuthor().hasUser() ? author.getAuthor().getUser().getName() : "root");
+    target.restored().map(Target.Restored::description).ifPresent(revision::setRestores);
     addRemovals();
     target.services().forEach(this::addService);
     after.values().forEach(this::addAdvice);
@@ -179,13 +180,16 @@ final class DeployPlan {
 
   /** Asks nodes about the images and the running versions, all at once, and then decides how and when each service changes. */
   CompletableFuture<DeployPlan> complete(Executor workers) {
-    CompletableFuture<Void> baselines =
-        revision.getVerified() ? methods.askNodes(parts.baselines(), superseded) : CompletableFuture.completedFuture(null);
+    CompletableFuture<Void> baselines = revision.getVerified() && target.restored().isEmpty()
+        ? methods.askNodes(parts.baselines(), superseded) : CompletableFuture.completedFuture(null);
     List<CompletableFuture<Optional<DeployFailure>>> failures =
         Stream.concat(after.keySet().stream().map(this::missingImage), brokenRoutes()).toList();
     return CompletableFuture.allOf(Stream.concat(Stream.of(baselines), failures.stream()).toArray(CompletableFuture[]::new))
         .thenApplyAsync(_ -> {
           methods.choose(Expectation.Tolerance.of(revision));
+          if (revision.getVerified() && target.restored().isPresent()) {
+            methods.verifyAll(target.restored().get().baselines());
+          }
           revision.addAllUnlistedEntries(methods.unlistedEntries());
           failures.stream().flatMap(failure -> failure.join().stream()).findFirst().or(this::lastingObstacle)
               .or(this::unavailablePort).ifPresent(revision::setFailure);
@@ -203,7 +207,8 @@ final class DeployPlan {
 
   /** Where nothing runs yet, tasks wait for a node instead. */
   private Optional<DeployFailure> lastingObstacle() {
-    if (before.services().isEmpty()) {
+    // A restore is also planned before it has given the data its new node.
+    if (before.services().isEmpty() || target.restored().isPresent()) {
       return Optional.empty();
     }
     Set<String> changed = steps.values().stream().filter(step -> step.getAction() != Action.KEEP)
@@ -245,6 +250,9 @@ final class DeployPlan {
 
   /** After a failure, a deploy without changes is recorded too: it says that the stack is as intended. */
   boolean changesNothing() {
+    if (target.restored().isPresent()) {
+      return false;
+    }
     boolean isSettled = stored.newest().filter(newest -> newest.getGood() || newest.getState() == State.WATCHING).isPresent();
     boolean isApplied = superseded.getNumber() != 0 && stored.currentSpecs().equals(before.currentSpecs())
         && superseded.getStepsList().stream().noneMatch(step -> step.getProgress() == Progress.PENDING);
@@ -295,7 +303,7 @@ final class DeployPlan {
   /** What a superseded deploy has written still has to be verified, and undone after a failure. */
   private List<DeployStep> withSupersededSteps() {
     Map<String, DeployStep> all = new LinkedHashMap<>(Maps.transformValues(steps, DeployStep.Builder::build));
-    for (DeployStep old : superseded.getStepsList()) {
+    for (DeployStep old : target.restored().isPresent() ? List.<DeployStep>of() : superseded.getStepsList()) {
       DeployStep own = all.get(old.getName());
       if (own == null && old.getAction() == Action.REMOVE && old.getProgress() == Progress.DONE) {
         all.put(old.getName(), old);

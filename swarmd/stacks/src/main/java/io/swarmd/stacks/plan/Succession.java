@@ -24,17 +24,18 @@ final class Succession {
     Optional<StackRevision> open = stack.view().newest().filter(StackRecord::isActive);
     open.ifPresent(revision -> end(stack, revision, target));
     long base = open.filter(revision -> revision.getState() == State.APPLYING).map(StackRevision::getBase).orElse(0L);
-    return base == 0 ? recordCurrent(stack) : base;
+    // The undo of a restore returns the data of the interrupted deploy, and so needs its services.
+    return base == 0 || target.restored().isPresent() ? recordCurrent(stack) : base;
   }
 
   private static void end(StackEditor stack, StackRevision open, Target target) {
-    if (open.getState() == State.WATCHING && !target.isRollback()) {
+    if (open.getState() == State.WATCHING && target.rollbackTo() == 0) {
       stack.end(open.getNumber(), State.SUCCEEDED);
       stack.removeOldTasks();
     } else if (open.getState() == State.RESTORING) {
       stack.end(open.getNumber(), State.FAILED);
     } else {
-      String cause = target.isRollback() ? "a rollback" : "a later deploy";
+      String cause = target.restored().map(_ -> "a restore").orElse(target.isRollback() ? "a rollback" : "a later deploy");
       stack.end(open.getNumber(), State.SUPERSEDED).getFailureBuilder().setReason(Reason.LATER_DEPLOY)
           .setMessage(cause + " replaced it");
       stack.discardTrials(cause);

@@ -1,11 +1,14 @@
 package io.swarmd.stacks.plan;
 
+import com.google.common.collect.Maps;
 import io.swarmd.api.Annotations;
+import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.ApplyStackRequest;
 import io.swarmd.api.v1.DeployStep;
 import io.swarmd.api.v1.DeployStep.Action;
 import io.swarmd.api.v1.DeployStep.Progress;
+import io.swarmd.api.v1.GoodBaseline;
 import io.swarmd.api.v1.RevisionService;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.api.v1.StackRevision.State;
@@ -20,9 +23,12 @@ import io.swarmd.stacks.revision.EarlierStack;
 import io.swarmd.stacks.revision.ServiceTasks;
 import io.swarmd.stacks.revision.Specs;
 import io.swarmd.stacks.revision.StackView;
+import io.swarmd.store.backup.VolumeRuns;
+import io.swarmd.store.data.Homes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,13 +39,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a deploy or a rollback asks for. Pure.
+ * What a deploy, a rollback or a restore asks for. Pure.
  *
  * @param prunes takes the name of a service that is not listed
  * @param rollbackTo 0 for a deploy
  */
 public record Target(List<RevisionService> services, Predicate<String> prunes, long rollbackTo, Optional<Boolean> verify,
-    List<String> notes) {
+    List<String> notes, Optional<Restored> restored) {
+
+  /**
+   * The backup whose data the services get.
+   *
+   * @param baselines what the services served when it was created
+   */
+  public record Restored(String description, List<GoodBaseline> baselines) {}
 
   /** Files may define only part of a stack, so what a superseded deploy has not finished is carried over. */
   public static Target ofDeploy(ApplyStackRequest request, StackView stack) {
@@ -59,7 +72,7 @@ public record Target(List<RevisionService> services, Predicate<String> prunes, l
         .filter(service -> !names.contains(Specs.name(service.getSpec())) && !prunes.test(Specs.name(service.getSpec())))
         .filter(service -> isUnfinished(open, service.getSpec()));
     return new Target(Stream.concat(carried, request.getServicesList().stream()).toList(), prunes, 0,
-        request.hasVerify() ? Optional.of(request.getVerify().getValue()) : Optional.empty(), List.of());
+        request.hasVerify() ? Optional.of(request.getVerify().getValue()) : Optional.empty(), List.of(), Optional.empty());
   }
 
   private static boolean isUnfinished(StackRevision revision, ServiceSpec spec) {
@@ -88,7 +101,32 @@ public record Target(List<RevisionService> services, Predicate<String> prunes, l
         .forEach(name -> notes.add("secret " + name + " keeps its current data"));
     StackRecord.find(stack.history(), number).filter(revision -> revision.getState() == State.FAILED)
         .ifPresent(_ -> notes.add("revision " + number + " failed when it was deployed"));
-    return new Target(services, name -> !earlier.untouched().contains(name), number, Optional.empty(), notes);
+    return new Target(services, name -> !earlier.untouched().contains(name), number, Optional.empty(), notes, Optional.empty());
+  }
+
+  /** @param data the names of what is restored. A database with other data keeps its image, as in a rollback. */
+  public static Target ofRestore(List<ServiceSpec> specs, Restored restored, List<String> data, StackView stack) {
+    Map<String, ServiceSpec> current = stack.currentSpecs();
+    Map<String, ServiceSpec> keepingData = new LinkedHashMap<>(current);
+    for (Service service : stack.services()) {
+      ServiceSpec spec = service.getSpec();
+      // An unfinished job of another version would run again, and convert the restored data.
+      boolean isRemoved = new ServiceTasks(service, stack.store()).isRunningJob()
+          && specs.stream().noneMatch(earlier -> Specs.isSameVersion(earlier, spec));
+      boolean isRestored = Homes.namesOf(service, stack.store()).stream()
+          .anyMatch(mounted -> data.stream().anyMatch(name -> VolumeRuns.affects(name, mounted)));
+      if (Specs.isJob(spec) ? isRemoved : isRestored) {
+        keepingData.remove(Specs.name(spec));
+      }
+    }
+    EarlierStack earlier = EarlierStack.of(Maps.uniqueIndex(specs, Specs::name), keepingData, _ -> true);
+    Stream<ServiceSpec> reverted = earlier.specs().values().stream()
+        .map(spec -> ServiceHistory.rollbackSpec(current.getOrDefault(Specs.name(spec), spec), spec));
+    Stream<ServiceSpec> databases = earlier.untouched().stream().map(current::get).filter(spec -> !Specs.isJob(spec));
+    List<RevisionService> services =
+        Stream.concat(reverted, databases).map(spec -> RevisionService.newBuilder().setSpec(spec).build()).toList();
+    return new Target(services, name -> !earlier.untouched().contains(name), 0, Optional.empty(), earlier.notes(),
+        Optional.of(restored));
   }
 
   public static long kept(long number, StackView stack) {
@@ -137,6 +175,6 @@ public record Target(List<RevisionService> services, Predicate<String> prunes, l
   }
 
   boolean isRollback() {
-    return rollbackTo != 0;
+    return rollbackTo != 0 || restored.isPresent();
   }
 }

@@ -7,6 +7,7 @@ import io.swarmd.api.v1.DeployFailure;
 import io.swarmd.api.v1.DeployStep;
 import io.swarmd.api.v1.DeployStep.Action;
 import io.swarmd.api.v1.DeployStep.Baseline;
+import io.swarmd.api.v1.GoodBaseline;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.route.Route;
@@ -148,6 +149,17 @@ final class UpdateMethods {
         step.addAllChecks(describeChecks(step, tolerance));
       }
     });
+  }
+
+  /** For a restore, in which all tasks start anew. What runs before it may be broken, so that is no reference. */
+  void verifyAll(List<GoodBaseline> known) {
+    for (String name : services.keySet()) {
+      if (Specs.isServer(services.get(name).getSpec()) && reasonNotVerified(name).isEmpty()) {
+        DeployStep.Builder step = steps.get(name).setVerified(true);
+        known.stream().filter(good -> good.getService().equals(name)).forEach(good -> step.setBaseline(good.getBaseline()));
+        step.addAllChecks(describeChecks(step, Expectation.Tolerance.ROLLBACK));
+      }
+    }
   }
 
   private void verify(DeployStep.Builder step, Optional<Baseline> baseline, Overlap overlap) {

@@ -6,6 +6,7 @@ import io.swarmd.api.v1.DeployStep.Response;
 import io.swarmd.api.v1.StackRevisionOrBuilder;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.stack.HttpStatuses;
+import io.swarmd.model.stack.StackRecord;
 import io.swarmd.stacks.verify.Finding.Kind;
 import io.swarmd.store.rules.Requests;
 import io.swarmd.store.rules.ServiceTraits;
@@ -42,7 +43,7 @@ public record Expectation(Set<Integer> ports, List<Response> responses, boolean 
       if (revision.getAcceptsChanges()) {
         return ACCEPTED_CHANGES;
       }
-      return revision.getRollbackTo() == 0 ? NONE : ROLLBACK;
+      return StackRecord.goesBack(revision) ? ROLLBACK : NONE;
     }
   }
 

@@ -14,6 +14,7 @@ import io.swarmd.model.reason.ReasonCode;
 import io.swarmd.model.reason.TaskReason;
 import io.swarmd.model.restart.RestartRule;
 import io.swarmd.model.rollout.DeployLabels;
+import io.swarmd.model.stack.StackRecord;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.model.time.Durations;
@@ -119,6 +120,9 @@ final class ServiceCheck {
 
   /** Tasks without traffic may fail until another service of their stage is up, which costs no request. */
   private static int allowedExits(StackRevision revision, DeployStep step) {
+    if (StackRecord.isRestore(revision)) {
+      return Integer.MAX_VALUE;
+    }
     boolean othersStart = revision.getStepsList().stream().anyMatch(other -> other.getStage() == step.getStage()
         && !other.getName().equals(step.getName()) && !other.getOverlaps()
         && (other.getAction() == Action.CREATE || other.getAction() == Action.UPDATE));

@@ -5,6 +5,7 @@ import io.swarmd.api.v1.DeployFailure.Reason;
 import io.swarmd.api.v1.DeployStep;
 import io.swarmd.api.v1.DeployStep.Action;
 import io.swarmd.api.v1.DeployStep.Progress;
+import io.swarmd.model.stack.StackRecord;
 import io.swarmd.stacks.revision.Specs;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -63,7 +64,8 @@ public final class StackCheck {
   }
 
   private boolean isStarting(Pass pass, DeployStep step) {
-    if (step.getProgress() != Progress.WRITTEN || step.getOverlaps() || step.getAction() == Action.KEEP) {
+    boolean keepsTasks = step.getAction() == Action.KEEP && !StackRecord.isRestore(pass.revision());
+    if (step.getProgress() != Progress.WRITTEN || step.getOverlaps() || keepsTasks) {
       return false;
     }
     return pass.tasks(step).filter(tasks -> !tasks.isIdle() && !Specs.isJob(tasks.service().getSpec()))

@@ -10,6 +10,7 @@ import io.swarmd.api.NetworkAttachment;
 import io.swarmd.api.TaskStatus;
 import io.swarmd.api.v1.AccessPolicy;
 import io.swarmd.api.v1.BackupKeys;
+import io.swarmd.api.v1.BackupOperation;
 import io.swarmd.api.v1.BackupPolicy;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.DoorKeys;
@@ -54,7 +55,8 @@ class StoredFieldsTest {
 
   /** What managers store in resources and internal secrets. */
   private static final List<Descriptor> PAYLOADS = List.of(AccessPolicy.getDescriptor(), BackupKeys.getDescriptor(),
-      BackupPolicy.getDescriptor(), BackupTarget.getDescriptor(), DoorKeys.getDescriptor(), DoorSettings.getDescriptor(),
+      BackupOperation.getDescriptor(), BackupPolicy.getDescriptor(), BackupTarget.getDescriptor(),
+      DoorKeys.getDescriptor(), DoorSettings.getDescriptor(),
       HostCertificate.getDescriptor(), ImageBackupState.getDescriptor(), PrunedImages.getDescriptor(),
       ReleasedRoutes.getDescriptor(), RenewedLogin.getDescriptor(), RevisionContent.getDescriptor(),
       ScheduledCommands.getDescriptor(), ServiceVersions.getDescriptor(), StackHistory.getDescriptor(),

@@ -48,11 +48,10 @@ class BackupPowerCutsSoakTest {
 
   /** Each has a shell condition that holds on the server during the step. */
   enum BackupStep {
-    CHECK("pgrep -f 'restic .*list key[s]'"),
-    COPY("compgen -G '/var/lib/docker/swarmd-backups/*/contents/f*'"),
+    COPY("compgen -G '/var/lib/docker/swarmd-backups/rounds/*/*/staged/1*'"),
     PAUSE("grep -qs 1 /sys/fs/cgroup/system.slice/docker-*/cgroup.freeze"),
-    UPLOAD("pgrep -f 'restic .*backup _dat[a]'"),
-    TIDY("pgrep -f 'restic .*backup _dat[a]' && uploaded=1; [ $uploaded ] && pgrep -f 'restic .*snapshot[s]'");
+    COMMIT("compgen -G '/var/lib/docker/swarmd-backups/rounds/*/committed'"),
+    UPLOAD("pgrep -f 'restic .*backup [.]'");
 
     final String condition;
 
@@ -62,7 +61,7 @@ class BackupPowerCutsSoakTest {
   }
 
   enum RestoreStep {
-    FETCH("compgen -G '/var/lib/docker/volumes/*/fetching/_data'"),
+    FETCH("compgen -G '/var/lib/docker/volumes/*/fetching/*/*'"),
     STOP("! pgrep -x postgres"),
     SAVE_OLD_FILES("compgen -G '/var/lib/docker/volumes/*/outgoing/_data/1*'"),
     REPLACE("[ ! -e /srv/files/1000 ]");
@@ -148,7 +147,7 @@ class BackupPowerCutsSoakTest {
     write();
     type("swarmctl stack restore --force shop");
     assertData(saved);
-    assertThat(SERVER.run("find /var/lib/docker -path '*/swarmd-backups/*' -type f")).isEmpty();
+    assertThat(SERVER.run("find /var/lib/docker/swarmd-backups/rounds -type f")).isEmpty();
   }
 
   @ParameterizedTest

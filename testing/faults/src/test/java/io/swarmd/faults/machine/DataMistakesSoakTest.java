@@ -36,6 +36,8 @@ class DataMistakesSoakTest {
   private static final String NAMED = "db:/srv/data";
   private static final String ADD_TARGET = "swarmctl backup target add attic node:m1:/mnt/backups --keys keys.env";
   private static final String SNAPSHOTS = "env $(cat keys.env) restic -r /mnt/backups --no-lock snapshots --host ";
+  /** The id of each snapshot begins a line. */
+  private static final String IDS = " | grep -oE '^[0-9a-f]{8} ' | tr -d ' '";
 
   @BeforeAll
   @Timeout(1800)
@@ -109,7 +111,7 @@ class DataMistakesSoakTest {
     PostgresStack stack = start("pruned", NAMED);
     backUp(stack, 3);
     Machine home = home(stack);
-    String good = MANAGER.run(SNAPSHOTS + "pruned_db | grep -oE '^[0-9a-f]{8}'");
+    String good = MANAGER.run(SNAPSHOTS + "pruned" + IDS);
     MANAGER.run("docker service scale -d pruned_db=0");
     home.awaitSuccess("docker container prune -f; test -z \"$(docker ps -aqf volume=pruned_db)\"");
 
@@ -250,7 +252,7 @@ class DataMistakesSoakTest {
   @Test
   @Order(Order.DEFAULT + 2)
   void stagingSwarmKeepsTheBackupsOfProduction() {
-    String production = MANAGER.run(SNAPSHOTS + "moved_db | grep -oE '^[0-9a-f]{8}'");
+    String production = MANAGER.run(SNAPSHOTS + "moved" + IDS);
     MANAGER.run("docker swarm leave --force; docker swarm init");
     MANAGER.awaitSuccess(ADD_TARGET);
     PostgresStack staging = new PostgresStack(MANAGER, "moved").write("db", "pg", NAMED, 1);
@@ -260,7 +262,8 @@ class DataMistakesSoakTest {
     backUp(staging, 3);
     backUp(staging, 3);
 
-    assertThat(MANAGER.run(SNAPSHOTS + "moved_db")).contains(production, "2 snapshots");
+    MANAGER.awaitSuccess(SNAPSHOTS + "moved | grep -x '2 snapshots'");
+    assertThat(MANAGER.run(SNAPSHOTS + "moved")).contains(production);
   }
 
   @Test

@@ -102,7 +102,7 @@ class StackBackupsSoakTest {
     swarmctl.shows("stack", "backup", site.stack());
     exec(database.service(), "dd if=/tmp/good of=%s bs=8192 count=1 conv=notrunc".formatted(file)).orFail();
 
-    assertThat(swarmctl.run("backup", "test", site.stack()).text()).contains("failed: on the restored files, the service ");
+    assertThat(swarmctl.run("backup", "test", site.stack()).text()).contains("failed: on the restored files, service ");
     assertThat(swarmctl.run("status").text()).contains("the restore test failed");
   }
 
@@ -133,6 +133,10 @@ class StackBackupsSoakTest {
   @Test
   void largePostgresIsCopiedOnline(ApplicationServer swarm) throws IOException {
     try (Site site = swarm.site(Application.DJANGO, "large-notes")) {
+      // The writes to a tmpfs cannot be traced.
+      Path directory = site.newDirectory("db");
+      swarm.engine().machine().run("mount", "-t", "tmpfs", "tmpfs", directory.toString()).orFail();
+      site.override("volumes: {db: {driver_opts: {type: none, o: bind, device: '%s'}}}".formatted(directory));
       site.install();
       exec(site.service("db"), "pgbench -i -q -s 10 -U notes notes").orFail();
 
@@ -203,7 +207,8 @@ class StackBackupsSoakTest {
     site.deploy(Map.of("RELEASE", "2")).orFail();
     site.awaitRelease("2");
 
-    assertThat(swarmctl.shows("stack", "restore", "--force", site.stack())).contains("Rolled back the services to revision 1");
+    assertThat(swarmctl.shows("stack", "restore", "--force", site.stack()))
+        .contains("services: revision 1, with its secrets and configs");
 
     site.awaitRelease("1");
     assertThat(swarmctl.shows("stack", "restore", "--dry-run", site.stack())).doesNotContain("revision");

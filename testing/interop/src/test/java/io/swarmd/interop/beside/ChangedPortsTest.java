@@ -79,7 +79,8 @@ class ChangedPortsTest {
     machines.running().docker("service", "update", "-d", "--update-order", order, "--publish-rm", "mode=" + from + ",target=7000",
         "--publish-add", "mode=" + to + ",target=7000,published=8014", "changed").orFail();
     await("the port is of mode " + to).atMost(Swarm.PATIENCE).untilAsserted(() -> assertThat(machines.running()
-        .docker("service", "inspect", "--format", "{{.UpdateStatus.State}} {{(index .Endpoint.Ports 0).PublishMode}}", "changed")
+        .docker("service", "inspect", "--format",
+            "{{with .UpdateStatus}}{{.State}}{{end}} {{(index .Endpoint.Ports 0).PublishMode}}", "changed")
         .orFail()).isEqualTo("completed " + to));
     machines.nodes().forEach(node -> awaitResponses(machines.ipv4(node.machine())));
   }

@@ -122,12 +122,12 @@ class VolumeBackupsSoakTest {
       swarmctl("volume", "backup", "shop_notes").orFail();
     }
     assertThat(container("shop_notes")).isEqualTo(container);
+    awaitBackups("shop_notes", 2);
     List<String> listed = swarmctl("volume", "backups", "shop_notes").orFail().lines().skip(2).toList();
-    assertThat(listed).hasSize(2);
     swarmctl("volume", "restore", "-f", "shop_notes", "--at", listed.getFirst().split(" +")[1]).orFail();
     await().atMost(LONG).ignoreExceptions().until(() -> in("shop_notes", "cat /data/note").orFail().strip(), "two"::equals);
     assertThat(report(swarmctl("volume", "ls", "--local").orFail())).contains("shop_notes.before-", "in use; backed up 2");
-    assertThat(restic("dump --host shop_notes latest /_data/note").orFail().strip()).isEqualTo("three");
+    assertThat(restic("dump --host shop latest /shop_notes/note").orFail().strip()).isEqualTo("three");
     assertThat(swarmctl("volume", "ls", "--local").orFail()).contains("left by a restore, stays until");
     assertThat(in("shop_notes", "cat /data/note").orFail().strip()).isEqualTo("two");
   }
@@ -225,7 +225,7 @@ class VolumeBackupsSoakTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void backupsContinueThroughAnUpgrade(boolean managerFirst) throws Exception {
+  void backupsOfThePreviousReleaseOutliveAnUpgrade(boolean managerFirst) throws Exception {
     Machine.needPrograms();
     Tools.need("restic");
     BuiltProgram released = ReleasedBuild.program(Release.PREVIOUS.commit(), "swarmd");
@@ -249,13 +249,18 @@ class VolumeBackupsSoakTest {
       await().atMost(LONG).ignoreExceptions().until(() -> machines.swarm().ready(node.machine().name())
           .flatMap(its -> Release.of(its.getDescription())), Optional.of(Release.CURRENT)::equals);
       machines.awaitReady();
-      assertThat(swarmctl("volume", "backup", "shop_files").orFail()).doesNotContain("Warning");
-      onFiles("echo lost > rows");
-      report(swarmctl("volume", "restore", "-f", "shop_files").orFail());
-      assertThat(onFiles("cat rows")).isEqualTo("saved");
-      container("shop_db");
-      assertThat(backups("shop_files")).as("the label keeps one").hasSize(1).doesNotContain(first);
+      if (node == (managerFirst ? machines.nodes().getFirst() : machines.nodes().getLast())) {
+        assertThat(report(swarmctl("volume", "backup", "shop_files").text())).contains("Error: ", "upgrade");
+        assertThat(backups("shop_files")).containsExactly(first);
+        container("shop_db");
+      }
     }
+    onFiles("echo lost > rows");
+    report(await().atMost(LONG).until(() -> swarmctl("volume", "restore", "-f", "shop_files"), Output::succeeded).text());
+    assertThat(onFiles("cat rows")).isEqualTo("saved");
+    container("shop_db");
+    assertThat(swarmctl("volume", "backup", "shop_files").orFail()).doesNotContain("Warning");
+    assertThat(awaitBackups("shop_files", 1)).as("the label keeps one").doesNotContain(first);
   }
 
   private void deployFiles(String maxDowntime) throws IOException {
@@ -318,7 +323,7 @@ class VolumeBackupsSoakTest {
   }
 
   private boolean isUploading() {
-    return machines.running().machine().run("sh", "-c", "ls -l /proc/[0-9]*/fd | grep -q shop_files/_data/").succeeded();
+    return machines.running().machine().run("sh", "-c", "ls -l /proc/[0-9]*/fd | grep -q '/upload-.*/shop_files/'").succeeded();
   }
 
   private void restartLeavesNoLockAndReplacedFilesExpire() {
@@ -331,7 +336,7 @@ class VolumeBackupsSoakTest {
     machines.awaitReady();
     onFiles("truncate -s 0 endless");
     await().atMost(LONG).until(() -> swarmctl("volume", "ls", "--local").text().contains("in use; backed up"));
-    assertThat(backups("shop_files")).hasSize(1);
+    awaitBackups("shop_files", 1);
     assertThat(client("ls attic/snapshots").orFail()).as("no pre-upload is left").hasLineCount(1);
 
     assertThat(report(swarmctl("volume", "restore", "-f", "shop_files").orFail())).contains("--undo");
@@ -342,7 +347,9 @@ class VolumeBackupsSoakTest {
   private void lostObjectIsFound() {
     client("find attic/data -type f -size +500k -delete").orFail();
     assertThat(report(swarmctl("volume", "restore", "-f", "shop_files").text())).contains("the restore failed", "<data/");
-    assertThat(report(swarmctl("volume", "backup", "shop_files").text())).contains("failed its check", "does not exist");
+    report(swarmctl("volume", "backup", "shop_files").text());
+    await().atMost(LONG).pollInterval(Duration.ofSeconds(2)).untilAsserted(() ->
+        assertThat(swarmctl("volume", "ls", "--local").text()).contains("failed its check", "does not exist"));
     assertThat(backups("shop_files")).hasSize(2);
   }
 
@@ -512,6 +519,12 @@ class VolumeBackupsSoakTest {
   private Output deploy(String when, String how) throws IOException {
     Path file = Files.writeString(kept.resolve("compose.yaml"), FILE.replace("WHEN", when).replace("\"HOW\"", how));
     return swarmctl("stack", "deploy", "--detach", "--resolve-image", "never", "-c", file.toString(), "shop");
+  }
+
+  /** Old ones expire after the command has ended. */
+  private List<String> awaitBackups(String volume, int count) {
+    return await().atMost(LONG).pollInterval(Duration.ofSeconds(5)).ignoreExceptions()
+        .until(() -> backups(volume), ids -> ids.size() == count);
   }
 
   private List<String> backups(String volume) {

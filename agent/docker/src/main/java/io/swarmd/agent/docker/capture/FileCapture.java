@@ -1,250 +1,225 @@
 package io.swarmd.agent.docker.capture;
 
-import io.swarmd.agent.system.ExtendedAttributes;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
 import io.swarmd.agent.system.SystemCalls;
-import io.swarmd.identity.file.Directories;
-import io.swarmd.model.resource.Amounts;
 import io.swarmd.restic.Cancellation;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.FileStore;
+import java.io.OutputStream;
+import java.lang.foreign.Arena;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.Comparator;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.UnaryOperator;
 
 /**
- * Copies a directory or a file in passes, of which only the last needs the writers paused (docs/reference/volume-backups.md,
- * "Pause mode"). Contents are stored by inode, and become a tree only afterwards: writers may put a link where a directory was,
- * and no pass must write through it. Calls block.
+ * One volume's or directory's part of a {@link Round}. It finds in passes how the files differ from their kept copy, and only the
+ * last pass needs the writers paused (docs/reference/volume-backups.md, "The kept copy"). A pass writes to numbered files only:
+ * writers may put a link where a directory was, and nothing must be written through it. Calls block.
  */
 public final class FileCapture {
 
-  /** Writes within one tick of a file system's clock get the same time. */
-  private static final Duration CLOCK_TICK = Duration.ofSeconds(1);
-  private static final long MAX_RESERVED_BYTES = 1L << 30;
   private static final int MAX_ONLINE_ATTEMPTS = 20;
 
-  private enum Pass { LIVE, ONLINE, PAUSED }
-
-  /** @param settled whether any later write changes the entry */
-  private record Copy(FileEntry entry, boolean settled, Map<String, String> attributes) {}
-
-  /** The result of an {@link #onlinePass}. */
-  public static final class OnlineCopy {
-    private final Predicate<String> paths;
-    private final List<FileEntry> entries;
-
-    private OnlineCopy(Predicate<String> paths, List<FileEntry> entries) {
-      this.paths = paths;
-      this.entries = entries;
-    }
-  }
-
+  private final KeptCopy copy;
   private final Path source;
-  private final Path contents;
-  private final Path errorFile;
-  private final Map<String, Copy> copies = new ConcurrentHashMap<>();
+  private final Path directory;
+  private final ChangeFinder finder;
+  private final DiskRoom room;
+  private final EntryCopier copier;
+  /** The paths that later passes leave as they are. */
+  private Predicate<String> frozen = _ -> false;
+  private boolean isFrozen;
+  private boolean comparesAll;
+  private boolean hasPlan;
+  /** If a pass throws, the plan no longer describes the staged files. */
+  private boolean isInPass;
+  private boolean isTouched;
+  private long allocatedBytes;
+
   /**
-   * A write to a mapped page sets the file's times only if the page was clean. At this time, all were. On a tmpfs they never are.
+   * @param source without links
+   * @param comparesAll whether the first pass trusts neither the times of files nor the finder
    */
-  private final Instant cleanAt;
-  private final boolean hasReliableTimes;
-  private List<FileEntry> entries = List.of();
-  private OnlineCopy kept = new OnlineCopy(_ -> false, List.of());
-
-  /** @param workDirectory is created; the caller deletes it */
-  public FileCapture(Path source, Path workDirectory) throws IOException {
-    this.source = source.toRealPath();
-    this.contents = Files.createDirectories(workDirectory.resolve("contents"));
-    this.errorFile = workDirectory.resolve("errors");
-    this.hasReliableTimes = !Files.getFileStore(this.source).type().equals("tmpfs");
-    this.cleanAt = Instant.now();
-    SystemCalls.syncFileSystem(this.source.toString());
+  FileCapture(KeptCopy copy, Path source, Path directory, ChangeFinder finder, DiskRoom room, boolean comparesAll)
+      throws IOException {
+    this.copy = copy;
+    this.source = source;
+    this.directory = directory;
+    this.finder = finder;
+    this.room = room;
+    this.comparesAll = comparesAll;
+    this.copier = new EntryCopier(source, copy.data(), Files.createDirectories(directory.resolve(CopyUpdate.STAGED)), finder);
   }
 
-  /** Copies what has changed, while the writers run. A file that cannot be read is left to the next pass. */
-  public void livePass(Cancellation cancellation) throws IOException {
-    for (FileEntry entry : outdated(FileListing.of(source, errorFile))) {
-      cancellation.check();
-      try {
-        copy(entry, Pass.LIVE, cancellation);
-      } catch (IOException changedMeanwhile) {
-        copies.put(entry.key(), new Copy(entry, false, Map.of()));
-        requireRoom(0);
-      }
+  /** Whether the work of the last pass follows from what was written, and not from the size of the files. */
+  public boolean isTraced() {
+    return finder.isTracing();
+  }
+
+  /**
+   * Copies what has changed, while the writers run. A file that cannot be read is left to the next pass.
+   *
+   * @return false if the files were as copied when the pass began, and until it saw each
+   */
+  public boolean livePass(Cancellation cancellation) throws IOException {
+    PassResult result = pass(false, cancellation);
+    if (result.hasChanges) {
+      // To pause and unpause a container, the Engine syncs files. That must not wait for this copy.
+      SystemCalls.syncFileSystem(directory.toString());
     }
-    // To pause and unpause a container, the Engine syncs files. That must not wait for this copy.
-    SystemCalls.syncFileSystem(contents.toString());
+    return result.hasChanges || !result.error.isEmpty() || isFrozen;
   }
 
-  /** Reads each file at these relative paths once, while the writers run. It repeats only what has vanished or was replaced. */
-  public OnlineCopy onlinePass(Predicate<String> paths, Cancellation cancellation) throws IOException {
-    Set<String> read = new HashSet<>();
+  /** Reads each file while the writers run. It is repeated only if one was replaced meanwhile. */
+  public void onlinePass(Cancellation cancellation) throws IOException {
     String error = "";
     for (int attempt = 0; attempt < MAX_ONLINE_ATTEMPTS; attempt++) {
-      FileListing listing = FileListing.of(source, errorFile);
-      error = listing.error();
-      for (FileEntry entry : outdated(listing)) {
-        cancellation.check();
-        try {
-          if (paths.test(entry.path()) && !(copies.containsKey(entry.key()) && read.contains(entry.key() + entry.path()))) {
-            copy(entry, Pass.ONLINE, cancellation);
-            read.add(entry.key() + entry.path());
-          }
-        } catch (IOException changedMeanwhile) {
-          error = String.valueOf(changedMeanwhile.getMessage());
-          copies.put(entry.key(), new Copy(entry, false, Map.of()));
-        }
-      }
+      error = pass(false, cancellation).error;
       if (error.isEmpty()) {
-        return new OnlineCopy(paths, listing.entries().stream().filter(entry -> paths.test(entry.path())).toList());
+        return;
       }
     }
     throw new IOException("not all files can be read: " + error);
   }
 
-  /** Makes later passes leave those paths as they were copied. Call this at most once, directly after that pass. */
-  public void keep(OnlineCopy copied) throws IOException {
-    // Their inodes may be reused for files that later passes copy.
-    for (FileEntry entry : copied.entries) {
-      Copy copy = copies.remove(entry.key());
-      if (copy != null) {
-        copies.put(entry.kept().key(), copy);
-        if (!entry.isDirectory()) {
-          Files.move(contents.resolve(entry.key()), contents.resolve(entry.kept().key()));
-        }
-      } else if (!copies.containsKey(entry.kept().key())) {
-        throw new IOException(entry.path() + " has a hard link outside of the database");
-      }
-    }
-    kept = new OnlineCopy(copied.paths, copied.entries.stream().map(FileEntry::kept).toList());
+  /** Makes later passes leave these relative paths as the last one has copied them. */
+  public void freeze(Predicate<String> paths) {
+    frozen = paths;
+    isFrozen = true;
   }
 
   /** Copies the rest. Nothing may write to the source meanwhile. */
   public void lastPass(Cancellation cancellation) throws IOException {
-    FileListing listing = FileListing.of(source, errorFile);
-    if (!listing.error().isEmpty()) {
-      throw new IOException("not all files can be read: " + listing.error());
-    }
-    try {
-      outdated(listing).parallelStream().forEach(entry -> copyPaused(entry, cancellation));
-    } catch (UncheckedIOException failure) {
-      throw failure.getCause();
-    }
-    entries = Stream.concat(notKept(listing), kept.entries.stream()).toList();
-  }
-
-  private Stream<FileEntry> notKept(FileListing listing) {
-    return listing.entries().stream().filter(entry -> !kept.paths.test(entry.path()));
-  }
-
-  private void copyPaused(FileEntry entry, Cancellation cancellation) {
-    try {
-      copy(entry, Pass.PAUSED, cancellation);
-    } catch (IOException failure) {
-      throw new UncheckedIOException(failure);
+    String error = pass(true, cancellation).error;
+    if (!error.isEmpty()) {
+      throw new IOException("not all files can be read: " + error);
     }
   }
 
-  /** Returns one entry for each inode whose copy may differ from it. */
-  private List<FileEntry> outdated(FileListing listing) throws IOException {
-    Map<String, FileEntry> byKey = new LinkedHashMap<>();
-    notKept(listing).forEach(entry -> byKey.putIfAbsent(entry.key(), entry));
-    Set<String> keptKeys = kept.entries.stream().map(FileEntry::key).collect(Collectors.toSet());
-    for (String key : List.copyOf(copies.keySet())) {
-      if (!byKey.containsKey(key) && !keptKeys.contains(key)) {
-        copies.remove(key);
-        Files.deleteIfExists(contents.resolve(key));
-      }
+  private static final class PassResult {
+    private boolean hasChanges;
+    /** Why a file that exists may be missing. */
+    private String error = "";
+  }
+
+  private PassResult pass(boolean isPaused, Cancellation cancellation) throws IOException {
+    if (isInPass) {
+      throw new IOException("an earlier pass over the files did not finish");
     }
-    List<FileEntry> outdated = byKey.values().stream().filter(entry -> !isCurrent(entry)).toList();
-    requireRoom(outdated.stream().mapToLong(this::growth).sum());
-    return outdated;
-  }
-
-  private boolean isCurrent(FileEntry entry) {
-    Copy copy = copies.get(entry.key());
-    return copy != null && copy.settled() && copy.entry().equals(entry);
-  }
-
-  private long growth(FileEntry entry) {
-    Copy copy = copies.get(entry.key());
-    return Math.max(0, entry.size() - (copy == null ? 0 : copy.entry().size()));
-  }
-
-  /** The copy usually shares its disk with the applications, which must not find it full. */
-  private void requireRoom(long bytes) throws IOException {
-    FileStore disk = Files.getFileStore(contents);
-    long needed = bytes + Math.min(MAX_RESERVED_BYTES, disk.getTotalSpace() / 20);
-    long free = disk.getUsableSpace();
-    if (free < needed) {
-      throw new TooLargeException("its local copy needs " + Amounts.bytes(needed) + " of disk space, and "
-          + Amounts.bytes(free) + " is free");
+    isInPass = true;
+    FileListing listing = FileListing.of(source, directory);
+    if (!hasPlan) {
+      allocatedBytes = listing.allocatedBytes();
+      room.require(Math.max(0, allocatedBytes - copy.facts().allocatedBytes()));
     }
-  }
-
-  private void copy(FileEntry entry, Pass pass, Cancellation cancellation) throws IOException {
-    RawPath path = RawPath.of(source).resolve(entry.path());
-    boolean settled = entry.changed().isBefore(cleanAt.minus(CLOCK_TICK));
-    if (entry.isRegularFile()) {
-      try (FileChannel file = SourceFiles.open(path, entry)) {
-        if (pass == Pass.LIVE && !settled && hasRested(entry)) {
-          file.force(false);
-          settled = true;
+    PassResult result = new PassResult();
+    result.error = listing.error();
+    Path next = directory.resolve("next");
+    try (ListingFile.Reader<CopiedEntry> known = plan(); ListingFile.Reader<FileEntry> found = listing.entries();
+        OutputStream plan = ListingFile.create(next); Arena arena = Arena.ofConfined()) {
+      StagedFile.Pass pass = StagedFile.Pass.of(arena, isPaused, room::used, cancellation);
+      HardLinks links = new HardLinks();
+      ListingFile.merge(known, found, (path, before, entry) -> {
+        Optional<CopiedEntry> after = frozen.test(path) ? before : update(before, entry, links, pass, result);
+        if (after.isPresent()) {
+          ListingFile.write(after.get(), plan);
         }
-        FileContents.update(file, contents.resolve(entry.key()), pass == Pass.PAUSED, cancellation);
-      }
-    } else {
-      settled = hasRested(entry);
-      if (!entry.isDirectory()) {
-        SourceFiles.copySpecial(path, entry, contents.resolve(entry.key()));
-      }
+      });
     }
-    copies.put(entry.key(), new Copy(entry, settled && hasReliableTimes, ExtendedAttributes.read(path.bytes())));
+    replacePlan(next);
+    isInPass = false;
+    isTouched |= result.hasChanges;
+    comparesAll = false;
+    return result;
   }
 
-  private static boolean hasRested(FileEntry entry) {
-    return entry.changed().isBefore(Instant.now().minus(CLOCK_TICK));
+  private ListingFile.Reader<CopiedEntry> plan() throws IOException {
+    return hasPlan ? ListingFile.read(directory.resolve(CopyUpdate.PLAN), UnaryOperator.identity())
+        : ListingFile.read(copy.listing(), CopiedEntry::applied);
   }
 
-  /** Whether the source was a file, and not a directory. Call this after the last pass. */
-  public boolean isFile() {
-    return !entries.getFirst().isDirectory();
+  /** Renaming over a file would make ext4 write the new one to the disk first. */
+  private void replacePlan(Path next) throws IOException {
+    Files.deleteIfExists(directory.resolve(CopyUpdate.PLAN));
+    Files.move(next, directory.resolve(CopyUpdate.PLAN));
+    Files.deleteIfExists(directory.resolve(FileListing.NAME));
+    hasPlan = true;
   }
 
-  /** Creates the copy at a path that does not exist. Call this once, after the last pass. */
-  public void build(Path target) throws IOException {
-    RawPath root = RawPath.of(target);
-    List<FileEntry> parentsFirst = entries.stream().sorted(Comparator.comparing(FileEntry::path)).toList();
-    Set<String> directories = new HashSet<>();
-    for (FileEntry entry : parentsFirst) {
-      // Kept entries are of an earlier listing, so a parent could be a link.
-      if (!entry.path().isEmpty() && !directories.contains(entry.parent())) {
-        throw new IOException("the directory of " + entry.path() + " was replaced during the copy");
-      }
-      Path path = root.resolve(entry.path()).toPath();
-      if (entry.isDirectory()) {
-        directories.add(entry.path());
-        Files.createDirectory(path);
-      } else {
-        Files.createLink(path, contents.resolve(entry.key()));
-      }
+  private Optional<CopiedEntry> update(Optional<CopiedEntry> before, Optional<FileEntry> found, HardLinks links,
+      StagedFile.Pass pass, PassResult result) throws IOException {
+    if (found.isEmpty()) {
+      result.hasChanges = true;
+      copier.discard(before.orElseThrow());
+      return Optional.empty();
     }
-    Directories.deleteTree(contents);
-    for (FileEntry entry : parentsFirst.reversed()) {
-      FileMetadata.apply(root.resolve(entry.path()), entry, copies.get(entry.key()).attributes());
+    FileEntry entry = found.get();
+    String linkTo = links.earlierPathOf(entry);
+    boolean isCurrent =
+        before.filter(old -> old.settled() && old.entry().equals(entry) && old.linkTo().equals(linkTo)).isPresent();
+    if (isCurrent && !(comparesAll && before.get().hasOwnContents())) {
+      return before;
     }
+    result.hasChanges = true;
+    pass.cancellation().check();
+    try {
+      return Optional.of(copier.copy(before, entry, linkTo, pass, comparesAll));
+    } catch (TooLargeException full) {
+      throw full;
+    } catch (IOException changedMeanwhile) {
+      pass.cancellation().check();
+      room.require(0);
+      if (pass.isPaused() || Files.exists(RawPath.of(source).resolve(entry.path()).toPath(), NOFOLLOW_LINKS)) {
+        result.error = String.valueOf(changedMeanwhile.getMessage());
+      }
+      return Optional.empty();
+    }
+  }
+
+  /** Gives the copy a file that the original lacks. Call this after the last pass. */
+  public void addFile(String relativeDirectory, String name, byte[] content) throws IOException {
+    String path = relativeDirectory.isEmpty() ? name : relativeDirectory + "/" + name;
+    Optional<FileEntry> parent = Optional.empty();
+    boolean isAdded = false;
+    Path next = directory.resolve("next");
+    try (ListingFile.Reader<CopiedEntry> known = plan(); OutputStream plan = ListingFile.create(next)) {
+      Optional<CopiedEntry> copied;
+      do {
+        copied = known.take();
+        if (!isAdded && copied.filter(each -> each.entry().path().compareTo(path) < 0).isEmpty()) {
+          FileEntry owner =
+              parent.orElseThrow(() -> new IOException("the directory of " + path + " was replaced during the copy"));
+          ListingFile.write(copier.add(FileEntry.ofAddedFile(path, content.length, owner), content), plan);
+          isAdded = true;
+        }
+        if (copied.isPresent()) {
+          ListingFile.write(copied.get(), plan);
+          if (copied.get().entry().isDirectory() && copied.get().entry().path().equals(relativeDirectory)) {
+            parent = Optional.of(copied.get().entry());
+          }
+        }
+      } while (copied.isPresent());
+    }
+    replacePlan(next);
+    isTouched = true;
+  }
+
+  KeptCopy copy() {
+    return copy;
+  }
+
+  Path directory() {
+    return directory;
+  }
+
+  /** Whether any pass has found something to look at. */
+  boolean isTouched() {
+    return isTouched;
+  }
+
+  long allocatedBytes() {
+    return allocatedBytes;
   }
 }

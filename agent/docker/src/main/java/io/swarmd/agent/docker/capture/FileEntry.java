@@ -1,25 +1,97 @@
 package io.swarmd.agent.docker.capture;
 
 import java.time.Instant;
+import java.util.stream.Stream;
 
 /**
- * What the file system says about a file, a directory or a link.
+ * What the file system says about a file, a directory or a link. Most entries of a pass are only compared, so the fields are
+ * parsed when they are needed.
  *
- * @param type the letter of {@code find -type}
- * @param inode with its device; equal for hard links
- * @param path relative to the listed directory, as in {@link RawPath}; empty for that directory
+ * @param line in the {@link #FORMAT}, with one byte in each character
  */
-record FileEntry(char type, int mode, int user, int group, long size, String inode, Instant changed, Instant modified,
-    String path) {
+record FileEntry(String line) {
 
-  /** The {@code -printf} format that {@link #parse} reads. */
-  static final String FORMAT = "%y %m %U %G %s %D-%i %C@ %T@ %P";
-  private static final int FIELDS = 9;
+  /** For the {@code -printf} of GNU find. */
+  static final String FORMAT = "%y %n %m %U %G %s %D-%i %C@ %T@ %P";
 
-  static FileEntry parse(String line) {
-    String[] fields = line.split(" ", FIELDS);
-    return new FileEntry(fields[0].charAt(0), Integer.parseInt(fields[1], 8), Integer.parseUnsignedInt(fields[2]),
-        Integer.parseUnsignedInt(fields[3]), Long.parseLong(fields[4]), fields[5], time(fields[6]), time(fields[7]), fields[8]);
+  private enum Field { TYPE, LINKS, MODE, USER, GROUP, SIZE, INODE, CHANGED, MODIFIED, PATH }
+
+  /** The position of the path among the fields, counted from 1. */
+  static final int PATH_FIELD = Field.values().length;
+
+  /** For a private file that the original lacks, with the owner of its directory. */
+  static FileEntry ofAddedFile(String path, long size, FileEntry directory) {
+    String time = directory.field(Field.MODIFIED);
+    return new FileEntry(String.join(" ", "f 1 600", directory.field(Field.USER), directory.field(Field.GROUP),
+        Long.toString(size), "0-0", time, time, path));
+  }
+
+  private int start(Field field) {
+    int at = 0;
+    for (int skipped = 0; skipped < field.ordinal(); skipped++) {
+      at = line.indexOf(' ', at) + 1;
+    }
+    return at;
+  }
+
+  private String field(Field field) {
+    int start = start(field);
+    return line.substring(start, line.indexOf(' ', start));
+  }
+
+  /** The letter of {@code find -type}. */
+  char type() {
+    return line.charAt(0);
+  }
+
+  boolean isDirectory() {
+    return type() == 'd';
+  }
+
+  boolean isRegularFile() {
+    return type() == 'f';
+  }
+
+  boolean isLink() {
+    return type() == 'l';
+  }
+
+  boolean isPipe() {
+    return type() == 'p';
+  }
+
+  /** The number of its names. */
+  int links() {
+    return line.startsWith(" 1 ", 1) ? 1 : Integer.parseInt(field(Field.LINKS));
+  }
+
+  int mode() {
+    return Integer.parseInt(field(Field.MODE), 8);
+  }
+
+  int user() {
+    return Integer.parseUnsignedInt(field(Field.USER));
+  }
+
+  int group() {
+    return Integer.parseUnsignedInt(field(Field.GROUP));
+  }
+
+  long size() {
+    return Long.parseLong(field(Field.SIZE));
+  }
+
+  /** With its device; equal for hard links. */
+  String inode() {
+    return field(Field.INODE);
+  }
+
+  Instant changed() {
+    return time(field(Field.CHANGED));
+  }
+
+  Instant modified() {
+    return time(field(Field.MODIFIED));
   }
 
   /** find prints ten digits after the point. */
@@ -28,33 +100,19 @@ record FileEntry(char type, int mode, int user, int group, long size, String ino
     return Instant.ofEpochSecond(Long.parseLong(text, 0, point, 10), Long.parseLong(text, point + 1, point + 10, 10));
   }
 
-  boolean isDirectory() {
-    return type == 'd';
+  /** Relative to the listed directory, as in {@link RawPath}; empty for that directory. */
+  String path() {
+    return line.substring(start(Field.PATH));
   }
 
-  boolean isRegularFile() {
-    return type == 'f';
+  /** Whether a backup has the same of both, apart from their contents and attributes. */
+  boolean looksLike(FileEntry other) {
+    return line.equals(other.line) || (type() == other.type() && (isDirectory() || size() == other.size())
+        && Stream.of(Field.MODE, Field.USER, Field.GROUP, Field.MODIFIED)
+            .allMatch(field -> field(field).equals(other.field(field))));
   }
 
-  boolean isLink() {
-    return type == 'l';
-  }
-
-  boolean isPipe() {
-    return type == 'p';
-  }
-
-  String parent() {
-    return path.substring(0, Math.max(0, path.lastIndexOf('/')));
-  }
-
-  /** The same entry with a key that no file on the disk has. */
-  FileEntry kept() {
-    return new FileEntry(type, mode, user, group, size, "kept-" + inode, changed, modified, path);
-  }
-
-  /** Inode numbers are reused, also for files of another type. */
-  String key() {
-    return type + inode;
+  boolean hasInode(long device, long number) {
+    return inode().equals(Long.toUnsignedString(device) + "-" + Long.toUnsignedString(number));
   }
 }

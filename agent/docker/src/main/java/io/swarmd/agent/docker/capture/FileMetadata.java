@@ -22,7 +22,12 @@ final class FileMetadata {
     // The owner first: changing it clears the set-ID bits and capabilities.
     Files.setAttribute(path, "unix:uid", original.user(), NOFOLLOW_LINKS);
     Files.setAttribute(path, "unix:gid", original.group(), NOFOLLOW_LINKS);
-    if (!Files.isSymbolicLink(path)) {
+    for (String name : ExtendedAttributes.read(copy.bytes()).keySet()) {
+      if (!attributes.containsKey(name) && !name.equals(SELINUX_LABEL)) {
+        ExtendedAttributes.remove(copy.bytes(), name);
+      }
+    }
+    if (!original.isLink()) {
       Files.setAttribute(path, "unix:mode", original.mode());
     }
     for (Map.Entry<String, String> attribute : attributes.entrySet()) {

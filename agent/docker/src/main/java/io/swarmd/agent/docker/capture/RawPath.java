@@ -3,6 +3,7 @@ package io.swarmd.agent.docker.capture;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.CharMatcher;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -29,6 +30,9 @@ record RawPath(String bytes) {
 
   /** Only a URI passes arbitrary bytes to Java's file API. */
   Path toPath() {
+    if (CharMatcher.ascii().matchesAllOf(bytes)) {
+      return Path.of(bytes);
+    }
     StringBuilder uri = new StringBuilder("file://");
     for (byte next : toBytes()) {
       if (next == '/' || (next > 0 && Character.isLetterOrDigit(next))) {

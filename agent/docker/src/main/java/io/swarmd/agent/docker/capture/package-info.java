@@ -1,2 +1,2 @@
-/** Copies files that are in use as they are at one moment, with a short pause of their writers. */
+/** Keeps a copy of each volume and directory on its node, and brings the copies to one moment in rounds. */
 package io.swarmd.agent.docker.capture;

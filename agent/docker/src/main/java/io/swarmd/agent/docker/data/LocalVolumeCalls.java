@@ -55,6 +55,7 @@ public final class LocalVolumeCalls {
         moves.exclusively(name, () -> moves.volumes().remove(name, EngineVolumes.User::isTask, "the volume"));
         if (moves.isOpen()) {
           Files.deleteIfExists(moves.sentRecord(name));
+          moves.backups().deleteCopyOf(name);
         }
         answer.addVolumesBuilder().setName(name);
       }

@@ -9,10 +9,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * @param directory the server's data directory, relative to the captured files
  * @param label {@code backup_label} in hexadecimal, which tells the server where to begin
  */
-record PostgresOnlineCopy(PsqlSession session, Path directory, String label) implements AutoCloseable {
+record PostgresOnlineCopy(PsqlSession session, FileCapture capture, Path directory, String label) implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(PostgresOnlineCopy.class);
   /** Less is compared in a short pause, even on a slow disk. */
@@ -31,12 +30,16 @@ record PostgresOnlineCopy(PsqlSession session, Path directory, String label) imp
   private static final String LABEL_FILE = "backup_label";
   private static final int RENAMED_IN_VERSION = 150_000;
 
-  /** Empty if the files have no such database, or its server cannot be used. The pause then covers all files. */
-  static Optional<PostgresOnlineCopy> of(Engine engine, DataFiles files, FileCapture capture, Cancellation cancellation)
-      throws IOException {
+  /**
+   * Empty if the files have no such database, tracing keeps its pause short anyway, or its server cannot be used.
+   *
+   * @param onFailure learns why in the last case
+   */
+  static Optional<PostgresOnlineCopy> of(Engine engine, DataFiles files, FileCapture capture, Cancellation cancellation,
+      Consumer<String> onFailure) throws IOException {
     Optional<Path> directory = largeDirectory(files.path().toRealPath(), cancellation);
     // The capture's paths are bytes, which only ASCII text equals.
-    if (directory.isEmpty() || !directory.get().toString().matches("\\p{ASCII}*")) {
+    if (directory.isEmpty() || !directory.get().toString().matches("\\p{ASCII}*") || capture.isTraced()) {
       return Optional.empty();
     }
     for (Use writer : DataFiles.allUses(engine).stream().filter(files::isWrittenBy).filter(use -> !use.isPaused()).toList()) {
@@ -45,6 +48,7 @@ record PostgresOnlineCopy(PsqlSession session, Path directory, String label) imp
       } catch (IOException | RuntimeException failure) {
         cancellation.check();
         log.info("no online copy of {} in container {}: {}", files.name(), writer.containerName(), failure.getMessage());
+        onFailure.accept(failure.getMessage());
       }
     }
     return Optional.empty();
@@ -75,12 +79,12 @@ record PostgresOnlineCopy(PsqlSession session, Path directory, String label) imp
       session.query("select pg_create_physical_replication_slot('swarmd_' || pg_backend_pid(), true, true)", cancellation);
       session.query("select " + (isRenamed ? "pg_backup_start('swarmd', true)" : "pg_start_backup('swarmd', true, false)"),
           cancellation);
-      FileCapture.OnlineCopy copied = capture.onlinePass(path -> isInBaseBackup(directory, path), cancellation);
+      capture.onlinePass(cancellation);
       String label = session.query("select encode(convert_to(labelfile, 'UTF8'), 'hex') from "
           + (isRenamed ? "pg_backup_stop(false)" : "pg_stop_backup(false, false)"), cancellation);
-      capture.keep(copied);
+      capture.freeze(path -> isInBaseBackup(directory, path));
       log.info("PostgreSQL in {} is copied online", files.name());
-      return new PostgresOnlineCopy(session, directory, label);
+      return new PostgresOnlineCopy(session, capture, directory, label);
     } catch (IOException | RuntimeException failure) {
       session.close();
       throw failure;
@@ -102,24 +106,13 @@ record PostgresOnlineCopy(PsqlSession session, Path directory, String label) imp
     return path.startsWith(prefix) && !path.substring(prefix.length()).matches("(?s)|pg_wal(/.*)?|global/pg_control");
   }
 
-  /** Call this after the pause. */
-  void requireWholeLog(Cancellation cancellation) throws IOException {
+  /** Completes the copy. Call this after the pause. */
+  void finish(Cancellation cancellation) throws IOException {
     String slots = "select count(restart_lsn) from pg_replication_slots where slot_name = 'swarmd_' || pg_backend_pid()";
     if (!session.query(slots, cancellation).equals("1")) {
       throw new IOException("PostgreSQL has removed log files during the copy: raise its max_slot_wal_keep_size");
     }
-  }
-
-  /** Completes the copy of all files. A link in it must not lead the label elsewhere. */
-  void addLabel(Path copy) throws IOException {
-    Path data = copy.toRealPath().resolve(directory);
-    if (!data.toRealPath().equals(data)) {
-      throw new IOException("the data directory of PostgreSQL was replaced during the copy");
-    }
-    Path file = Files.write(data.resolve(LABEL_FILE), HexFormat.of().parseHex(label), StandardOpenOption.CREATE_NEW);
-    for (String attribute : List.of("unix:uid", "unix:gid")) {
-      Files.setAttribute(file, attribute, Files.getAttribute(data, attribute));
-    }
+    capture.addFile(directory.toString(), LABEL_FILE, HexFormat.of().parseHex(label));
   }
 
   @Override

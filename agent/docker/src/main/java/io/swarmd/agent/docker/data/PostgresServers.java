@@ -13,7 +13,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -53,7 +52,7 @@ public record PostgresServers(Engine engine) {
   }
 
   /** Whether a server on these files accepts no connections yet. It listens during its recovery, which may still fail. */
-  static boolean isRecovering(Path data) throws IOException {
+  static boolean isRecovering(Path data) {
     try {
       for (Path lock : lockFiles(data)) {
         if (readLock(lock).stream().anyMatch(line -> line.strip().equals("starting"))) {
@@ -61,7 +60,7 @@ public record PostgresServers(Engine engine) {
         }
       }
       return false;
-    } catch (NoSuchFileException | UncheckedIOException changing) {
+    } catch (IOException | UncheckedIOException changing) {
       return true;
     }
   }

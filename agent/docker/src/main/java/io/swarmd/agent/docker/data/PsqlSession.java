@@ -14,8 +14,10 @@ import java.util.List;
 final class PsqlSession implements AutoCloseable, TaskConnection.Listener {
 
   private static final String PSQL = """
-      PGPASSWORD=${POSTGRES_PASSWORD:-$PGPASSWORD} PGOPTIONS='-c statement_timeout=0' \
-      exec psql -XAtqw -v ON_ERROR_STOP=1 -U "${POSTGRES_USER:-postgres}" -d postgres""";
+      user=${POSTGRES_USER:-${POSTGRES_USER_FILE:+$(cat "$POSTGRES_USER_FILE")}}
+      password=${POSTGRES_PASSWORD:-${POSTGRES_PASSWORD_FILE:+$(cat "$POSTGRES_PASSWORD_FILE")}}
+      PGPASSWORD=${password:-$PGPASSWORD} PGOPTIONS='-c statement_timeout=0' \
+      exec psql -XAtqw -v ON_ERROR_STOP=1 -U "${user:-postgres}" -d postgres""";
   private static final int MAX_OUTPUT_LENGTH = 8192;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   /** A checkpoint may have to write all shared buffers. */

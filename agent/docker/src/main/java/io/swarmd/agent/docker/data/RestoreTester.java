@@ -1,164 +1,168 @@
 package io.swarmd.agent.docker.data;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.swarmd.agent.docker.engine.Engine;
-import io.swarmd.agent.docker.isolated.IsolatedSpec;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.swarmd.agent.docker.capture.TooLargeException;
 import io.swarmd.api.v1.BackupSnapshot;
+import io.swarmd.api.v1.Download;
 import io.swarmd.api.v1.RestoreTestResult;
 import io.swarmd.api.v1.RestoreTestResult.Outcome;
-import io.swarmd.api.v1.ServingResult;
+import io.swarmd.api.v1.VolumeStepAnswer;
 import io.swarmd.api.v1.VolumeStepCall;
 import io.swarmd.identity.file.Directories;
-import io.swarmd.model.backup.SnapshotHistory;
+import io.swarmd.model.backup.DataSnapshots;
+import io.swarmd.model.backup.RestorePoints;
+import io.swarmd.model.backup.RestoreTests;
 import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.backup.VolumeBackup;
-import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.resource.Amounts;
-import io.swarmd.restic.Cancellation;
 import io.swarmd.restic.Restic;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a restore test (docs/services/stack-backups.md, "Restore tests"). It changes no file of the volume. Calls block. */
-record RestoreTester(Engine engine, VolumeMoves moves, LocalCopies copies) {
+/** Runs one restore test (docs/services/stack-backups.md, "Restore tests"). It changes no file of the stack. Blocks. */
+final class RestoreTester {
 
   private static final Logger log = LoggerFactory.getLogger(RestoreTester.class);
 
-  /** Tasks must not run short because of a test. */
-  private static final long MIN_FREE_BYTES = 1L << 30;
-  private static final long MIN_AVAILABLE_KIB = 256 << 10;
+  private final DataSources sources;
+  private final VolumeStepCall call;
+  private final StepContext step;
+  /** Both by the name of the data. */
+  private final Map<String, BackupSnapshot> backups = new LinkedHashMap<>();
+  private final Map<String, RestoreTestResult> results = new LinkedHashMap<>();
 
-  /** Directories that hold the sockets of the Engine and of swarmd, which a read-only mount does not protect. */
-  private static final Path SOCKETS = Path.of("/run");
+  RestoreTester(DataSources sources, VolumeStepCall call, StepContext step) {
+    this.sources = sources;
+    this.call = call;
+    this.step = step;
+  }
 
-  /** @throws IOException if the backup cannot be read */
-  RestoreTestResult run(VolumeStepCall call, Restic restic) throws IOException {
-    List<BackupSnapshot> backups = new SnapshotHistory(call.getVolume(), call.getSwarmId(), restic.snapshots()).selectable();
-    if (backups.isEmpty()) {
-      return result(Outcome.SKIPPED, "target " + call.getTarget().getName() + " has no backup of it").build();
-    }
-    BackupSnapshot backup = backups.getLast();
-    Path directory = copies.root().resolve(UUID.randomUUID().toString());
+  /** @throws IOException if the target cannot be used, which says nothing about the backup */
+  VolumeStepAnswer run() throws IOException {
+    Path directory = Files.createDirectory(sources.moves().backups().temporary("test-" + UUID.randomUUID()));
     try {
-      return test(call, restic, backup, directory).setBackupTime(backup.getTime()).build();
+      Map<VolumeStepCall, Path> restored;
+      try (NodeBudget.Admission _ = step.admit(NodeBudget.Lane.BACKGROUND)) {
+        choose();
+        restored = download(directory);
+      }
+      if (!restored.isEmpty()) {
+        step.report("starting the services");
+        results.putAll(new StackTrial(sources, call, restored, hasTodaysServices(), step.cancellation()).run());
+      }
     } finally {
       Directories.deleteTree(directory);
     }
+    recordInRepository();
+    VolumeStepAnswer.Builder answer = VolumeStepAnswer.newBuilder();
+    results.forEach((name, result) -> answer.putParts(name, VolumeStepAnswer.newBuilder().setTest(
+        backups.containsKey(name) ? result.toBuilder().setBackupTime(backups.get(name).getTime()).build() : result).build()));
+    return answer.build();
   }
 
-  private static RestoreTestResult.Builder result(Outcome outcome, String reason) {
-    return RestoreTestResult.newBuilder().setOutcome(outcome).setReason(reason);
+  static RestoreTestResult result(Outcome outcome, String reason) {
+    return RestoreTestResult.newBuilder().setOutcome(outcome).setReason(reason).build();
   }
 
-  private RestoreTestResult.Builder test(VolumeStepCall call, Restic restic, BackupSnapshot backup, Path directory)
-      throws IOException {
-    if (SnapshotTags.isDump(backup)) {
-      restic.read(OutputStream.nullOutputStream(), List.of("dump", "--quiet", backup.getId(), VolumeBackup.DUMP));
-      return result(Outcome.FILES_CHECKED, "a dump is read, but not loaded");
-    }
-    long size = backup.hasSize() ? backup.getSize() : restic.measure(backup.getId());
-    long missing = size + MIN_FREE_BYTES - Files.getFileStore(directory.getParent()).getUsableSpace();
-    if (missing > 0) {
-      return result(Outcome.SKIPPED, "its node lacks " + Amounts.bytes(missing) + " of disk space");
-    }
-    restic.restore(backup.getId(), directory);
-    Path data = directory.resolve(EngineVolumes.DATA);
-    if (!Files.isDirectory(data, LinkOption.NOFOLLOW_LINKS)) {
-      throw new IOException("the backup does not hold the files of a volume");
-    }
-    Optional<String> container = containerOf(call.getTaskId());
-    if (container.isEmpty() || isShortOfMemory()) {
-      return result(Outcome.FILES_CHECKED, container.isEmpty() ? "no running task writes to it"
-          : "its node lacks the memory to start the service a second time");
-    }
-    return start(call, container.get(), data, restic.cancellation());
-  }
-
-  private Optional<String> containerOf(String taskId) {
-    return engine.json("/containers/json").valueStream()
-        .filter(container -> !taskId.isEmpty() && container.at("/Labels/com.docker.swarm.task.id").asText().equals(taskId))
-        .map(container -> container.path("Id").asText()).findFirst();
-  }
-
-  private static boolean isShortOfMemory() throws IOException {
-    return Files.readAllLines(Path.of("/proc/meminfo")).stream().filter(line -> line.startsWith("MemAvailable:"))
-        .anyMatch(line -> Long.parseLong(line.replaceAll("\\D", "")) < MIN_AVAILABLE_KIB);
-  }
-
-  private RestoreTestResult.Builder start(VolumeStepCall call, String container, Path data, Cancellation cancellation)
-      throws IOException {
-    DataFiles files = new VolumeDirectories(engine, moves.volumes()).files(call);
-    IsolatedSpec spec = new IsolatedSpec(engine.json("/containers/" + container + "/json"));
-    ServingResult reference = TrialStart.probe(engine, container, call.getTest());
-    Function<JsonNode, Optional<Path>> sources = mount -> sourceIn(data, files, mount, spec.subpath(mount));
-    if (!reference.getKnown() || spec.original().path("Mounts").valueStream().map(sources).allMatch(Optional::isEmpty)) {
-      return result(Outcome.FILES_CHECKED, "its node cannot start and check the service on a copy");
-    }
-    TrialStart trial = new TrialStart(engine, call.getTest(), reference, cancellation);
-    ObjectNode request = spec.request(sources, RestoreTester::isPlainData);
-    Optional<String> otherData = spec.otherData(sources);
-    Optional<TrialStart.Failure> failure = trial.run(request, data);
-    if (failure.isEmpty()) {
-      log.info("{} has passed its restore test", VolumeNames.describe(call.getVolume()));
-      return result(Outcome.STARTED, "");
-    }
-    boolean isBroken = !failure.get().isInconclusive() && otherData.isEmpty() && switch (call.getTest().getIndependence()) {
-      case INDEPENDENT -> true;
-      case UNKNOWN -> trial.run(request, emptied(data)).isEmpty();
-      default -> false;
-    };
-    String alone = "without its networks" + otherData.map(target -> " and " + target).orElse("");
-    return (isBroken ? result(Outcome.FAILED, "on the restored files, the service " + failure.get().problem())
-        : result(Outcome.FILES_CHECKED, alone + ", the service " + failure.get().problem())).setLog(failure.get().log());
-  }
-
-  /** The restored files for a mount. A link in the backup must not lead the container to other files. */
-  private static Optional<Path> sourceIn(Path data, DataFiles files, JsonNode mount, String subpath) {
-    Path source = Path.of(mount.path("Source").asText());
-    boolean isVolume = mount.path("Name").asText().equals(files.name());
-    if (!isVolume && !source.startsWith(files.path())) {
-      return Optional.empty();
-    }
-    Path root = Files.exists(data.resolve(DataFiles.SINGLE_FILE)) ? data.resolve(DataFiles.SINGLE_FILE) : data;
-    Path restored = isVolume ? root.resolve(subpath) : root.resolve(files.path().relativize(source));
-    try {
-      return Optional.of(restored.toRealPath()).filter(data.toRealPath().resolve(data.relativize(restored))::equals);
-    } catch (IOException missing) {
-      return Optional.empty();
+  /** The newest, whatever earlier tests have found. */
+  private void choose() throws IOException {
+    Map<String, String> names = new TreeMap<>();
+    call.getPartsList().forEach(part -> names.put(part.getVolume(), ""));
+    String target = call.getTarget().getName();
+    RestorePoints points = new RestorePoints(call.getStack(), call.getSwarmId(), names, Map.of(target, step.restic().backups()));
+    Optional<Instant> any = Optional.of(Instant.MAX);
+    Map<String, Optional<RestorePoints.Located>> together = points.choose(any);
+    for (String name : names.keySet()) {
+      together.getOrDefault(name, Optional.empty()).or(() -> points.newest(name, any)).ifPresentOrElse(
+          found -> backups.put(name, found.backup()),
+          () -> results.put(name, result(Outcome.SKIPPED, "target " + target + " has no backup of it")));
     }
   }
 
-  private static boolean isPlainData(Path source) {
-    try {
-      return Files.isRegularFile(source) || (Files.isDirectory(source) && !SOCKETS.startsWith(source.toRealPath()));
-    } catch (IOException gone) {
-      return false;
-    }
+  private boolean hasTodaysServices() {
+    return backups.values().stream().map(SnapshotTags::digest)
+        .allMatch(digest -> digest.isEmpty() || digest.equals(call.getRevisionDigest()));
   }
 
-  /** Keeps the owner and the mode, as a new volume has those of its image. */
-  private static Path emptied(Path data) throws IOException {
-    try (Stream<Path> entries = Files.list(data)) {
-      for (Path entry : entries.toList()) {
-        if (entry.endsWith(DataFiles.SINGLE_FILE)) {
-          Files.newOutputStream(entry, StandardOpenOption.TRUNCATE_EXISTING, LinkOption.NOFOLLOW_LINKS).close();
-        } else {
-          Directories.deleteTree(entry);
-        }
+  /** Returns the restored files of each part. The other parts have their results then. */
+  private Map<VolumeStepCall, Path> download(Path directory) throws IOException {
+    Map<String, List<Download>> files = new LinkedHashMap<>();
+    for (BackupSnapshot backup : backups.values()) {
+      if (SnapshotTags.isDump(backup)) {
+        results.put(backup.getHost(), result(Outcome.FILES_CHECKED, "a dump is read, but not loaded"));
+        read(backup.getId(), () ->
+            step.restic().read(OutputStream.nullOutputStream(), List.of("dump", "--quiet", backup.getId(), VolumeBackup.DUMP)));
+      } else {
+        files.put(backup.getHost(), List.of(DataSnapshots.download(backup, "")));
       }
     }
-    return data;
+    Downloads downloads = Downloads.of(files.values(), step);
+    long bytes = downloads.bytes();
+    try (NodeBudget.Admission _ = step.budget().reserve(bytes, directory, sources.moves().backups().copies())) {
+      step.report("downloading " + Amounts.bytes(bytes));
+      for (String snapshot : downloads.snapshots()) {
+        read(snapshot, () -> downloads.fetch(snapshot, directory));
+      }
+    } catch (TooLargeException full) {
+      files.keySet().forEach(name -> results.put(name, result(Outcome.SKIPPED, "its node " + full.getMessage())));
+    }
+    Map<VolumeStepCall, Path> restored = new LinkedHashMap<>();
+    for (VolumeStepCall part : call.getPartsList().stream().filter(each -> !results.containsKey(each.getVolume())).toList()) {
+      Path data = directory.resolve("data-" + restored.size());
+      Downloads.assemble(files.get(part.getVolume()), directory, data);
+      restored.put(part, data);
+    }
+    return restored;
+  }
+
+  /** A failure counts against the snapshot only if the target still responds. */
+  private void read(String snapshot, VolumeMoves.Work work) throws IOException {
+    try {
+      work.run();
+    } catch (Restic.Failure failure) {
+      if (!failure.mayBeOfData() || !step.restic().hasSnapshot(snapshot)) {
+        throw failure;
+      }
+      backups.values().stream().filter(backup -> backup.getId().equals(snapshot))
+          .forEach(backup -> results.put(backup.getHost(), result(Outcome.FAILED, failure.getMessage())));
+    }
+  }
+
+  /** There, the result outlives the stack and the swarm. */
+  private void recordInRepository() throws IOException {
+    Map<String, List<Outcome>> bySnapshot = new TreeMap<>();
+    backups.forEach((name, backup) ->
+        bySnapshot.computeIfAbsent(backup.getId(), _ -> new ArrayList<>()).add(results.get(name).getOutcome()));
+    for (Map.Entry<String, List<Outcome>> snapshot : bySnapshot.entrySet()) {
+      Optional<Outcome> outcome = RestoreTests.worst(snapshot.getValue());
+      if (outcome.isEmpty() || call.getTarget().getReadOnly()) {
+        continue;
+      }
+      String[] options =
+          Restic.options(DataSnapshots.testResult(call, snapshot.getKey(), outcome.get()).build()).toArray(String[]::new);
+      try (NodeBudget.Admission _ = step.admit(NodeBudget.Lane.BACKGROUND)) {
+        step.restic().whenUnlocked(() ->
+            step.restic().save("result", file -> file.write((outcome.get() + "\n").getBytes(UTF_8)), options));
+      } catch (IOException failure) {
+        // A failure must raise its alert nevertheless.
+        if (outcome.get() != Outcome.FAILED) {
+          throw failure;
+        }
+        log.info("the failed test of a backup was not recorded in its target: {}", failure.getMessage());
+      }
+    }
   }
 }

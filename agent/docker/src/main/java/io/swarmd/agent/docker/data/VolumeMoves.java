@@ -51,6 +51,7 @@ public final class VolumeMoves implements AutoCloseable {
   private final Engine engine;
   private final EngineVolumes volumes;
   private final Duration retention;
+  private final BackupDirectory backups;
   private final VolumeStamps stamps = new StampFiles(this);
   private final VolumeGuard guard = new VolumeGuard(stamps, () -> UUID.randomUUID().toString());
   private final Semaphore sendPermits = new Semaphore(MAX_CONCURRENT_SENDS, true);
@@ -76,6 +77,7 @@ public final class VolumeMoves implements AutoCloseable {
     this.engine = engine;
     this.volumes = new EngineVolumes(engine);
     this.retention = retention;
+    this.backups = new BackupDirectory(engine, this);
   }
 
   /** Reads the records. No volume moves without them, nor with an Engine of another machine. */
@@ -132,6 +134,10 @@ public final class VolumeMoves implements AutoCloseable {
 
   HostPathMoves hostPaths() {
     return new HostPathMoves(engine, volumes, new WritablePaths(engine, disks), new CopiedPaths(records().directory()));
+  }
+
+  BackupDirectory backups() {
+    return backups;
   }
 
   PausedContainers pausedContainers() {
@@ -384,5 +390,6 @@ public final class VolumeMoves implements AutoCloseable {
     if (isOpen()) {
       pausedContainers().tryUnpause();
     }
+    backups.close();
   }
 }

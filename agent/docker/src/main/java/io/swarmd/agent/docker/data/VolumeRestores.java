@@ -1,21 +1,24 @@
 package io.swarmd.agent.docker.data;
 
+import io.swarmd.agent.docker.capture.TooLargeException;
 import io.swarmd.agent.docker.data.EngineVolumes.Volume;
 import io.swarmd.agent.docker.data.SwapJournal.Phase;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.system.SystemCalls;
+import io.swarmd.api.v1.Download;
 import io.swarmd.api.v1.VolumeRun;
 import io.swarmd.api.v1.VolumeStepAnswer;
 import io.swarmd.api.v1.VolumeStepCall;
 import io.swarmd.identity.file.Directories;
 import io.swarmd.identity.file.DurableFile;
 import io.swarmd.model.data.VolumeNames;
+import io.swarmd.model.resource.Amounts;
 import io.swarmd.restic.Cancellation;
-import io.swarmd.restic.Restic;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -41,45 +44,77 @@ final class VolumeRestores {
     this.directories = new VolumeDirectories(engine, moves.volumes());
   }
 
-  void fetch(VolumeStepCall call, Restic restic) throws IOException {
-    VolumeRun run = call.getRun();
-    restic.cancellation().check();
-    Optional<DataFiles> hostPath = directories.hostPath(call);
+  /** Stages all parts, or throws. */
+  void fetch(VolumeStepCall call, StepContext step) throws IOException {
+    step.cancellation().check();
+    Map<Path, List<Download>> spares = new LinkedHashMap<>();
+    for (VolumeStepCall part : call.getPartsList()) {
+      prepareSpare(part).ifPresent(spare -> spares.put(spare, part.getDownloadsList()));
+    }
+    if (spares.isEmpty()) {
+      return;
+    }
+    // The spare volumes are all on one disk, so their files can be moved there.
+    Path first = spares.keySet().iterator().next();
+    moves.exclusively(first.getFileName().toString(), () -> {
+      try (NodeBudget.Admission _ = step.admit(NodeBudget.Lane.URGENT)) {
+        stage(call, spares, first.resolve("fetching"), step);
+      }
+    });
+  }
+
+  /** Empty if the part's swap has begun. */
+  private Optional<Path> prepareSpare(VolumeStepCall part) throws IOException {
+    VolumeRun run = part.getRun();
+    Optional<DataFiles> hostPath = directories.hostPath(part);
     if (hostPath.isPresent()) {
       paths.requireRestorable(hostPath.get());
     }
-    moves.exclusively(run.getSpare(), () -> {
-      Path spare = directories.of(moves.volumes().create(run.getSpare(), Map.of()));
-      if (hasBegun(run, spare) || (hostPath.isEmpty() && hasBegun(run, spare.resolveSibling(DataFiles.nameIn(call))))) {
-        return;
-      }
-      Optional<Volume> present = hostPath.isEmpty() ? moves.volumes().find(DataFiles.nameIn(call)) : Optional.empty();
-      if (present.isPresent()) {
-        VolumeSwap.requireExchangeable(directories.of(present.get()), spare);
-      }
-      stage(run, spare, restic);
-    });
+    Path spare = directories.of(moves.volumes().create(run.getSpare(), Map.of()));
+    if (hasBegun(run, spare) || (hostPath.isEmpty() && hasBegun(run, spare.resolveSibling(DataFiles.nameIn(part))))) {
+      return Optional.empty();
+    }
+    Optional<Volume> present = hostPath.isEmpty() ? moves.volumes().find(DataFiles.nameIn(part)) : Optional.empty();
+    if (present.isPresent()) {
+      VolumeSwap.requireExchangeable(directories.of(present.get()), spare);
+    }
+    return Optional.of(spare);
   }
 
   private static boolean hasBegun(VolumeRun run, Path volume) throws IOException {
     return new SwapJournal(volume).of(run.getId()).phase() != Phase.NEW;
   }
 
-  private static void stage(VolumeRun run, Path spare, Restic restic) throws IOException {
-    Path download = VolumeExchange.download(spare);
+  private void stage(VolumeStepCall call, Map<Path, List<Download>> spares, Path partial, StepContext step) throws IOException {
     // An earlier process may have fetched a part.
-    Path partial = spare.resolve("fetching");
     Directories.deleteTree(partial);
-    if (Files.exists(download)) {
-      DurableFile.rename(download, partial);
+    for (Path spare : spares.keySet()) {
+      if (Files.exists(VolumeExchange.download(spare))) {
+        DurableFile.rename(VolumeExchange.download(spare), partial);
+        Directories.deleteTree(partial);
+      }
+    }
+    Downloads downloads = Downloads.of(spares.values(), step);
+    long bytes = downloads.bytes();
+    try (NodeBudget.Admission _ = step.budget().reserve(bytes, partial.getParent(), moves.backups().copies())) {
+      step.report(Amounts.bytes(bytes));
+      for (String snapshot : downloads.snapshots()) {
+        downloads.fetch(snapshot, partial);
+      }
+      Path assembled = partial.resolve("assembled");
+      for (Path spare : spares.keySet()) {
+        Path own = Files.createDirectories(assembled.resolve(spare.getFileName()));
+        Downloads.assemble(spares.get(spare), partial, own.resolve(EngineVolumes.DATA));
+      }
+      SystemCalls.syncFileSystem(partial.toString());
+      for (Path spare : spares.keySet()) {
+        DurableFile.rename(assembled.resolve(spare.getFileName()), VolumeExchange.download(spare));
+      }
+    } catch (TooLargeException full) {
+      throw new IOException("node " + call.getNodeName() + " " + full.getMessage() + " for the download", full);
+    } finally {
       Directories.deleteTree(partial);
     }
-    restic.restore(run.getSnapshot(), partial);
-    if (!Files.isDirectory(partial.resolve(EngineVolumes.DATA), LinkOption.NOFOLLOW_LINKS)) {
-      throw new IOException("the backup does not hold the files of a volume");
-    }
-    SystemCalls.syncFileSystem(partial.toString());
-    DurableFile.rename(partial, download);
   }
 
   /**

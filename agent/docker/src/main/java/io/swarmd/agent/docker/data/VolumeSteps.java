@@ -34,6 +34,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,13 +52,15 @@ public final class VolumeSteps {
 
   private record StepKey(String volume, VolumeRun step) {}
 
-  private record StartedStep(Future<VolumeStepAnswer> answer, Cancellation cancellation) {}
+  private record StartedStep(Future<VolumeStepAnswer> answer, Cancellation cancellation, AtomicReference<String> progress,
+      long beganNanos) {}
 
   private final VolumeMoves moves;
   private final ManagerRpc managers;
   private final VolumeUploads uploads;
   private final VolumeRestores restores;
-  private final RestoreTester tester;
+  private final DataSources sources;
+  private final NodeBudget budget = new NodeBudget();
   private final LockOwner owner;
   private final Optional<ImageSnapshots> images;
   /** The oldest first. Finished ones stay, so that a late call gets their result. */
@@ -67,20 +70,20 @@ public final class VolumeSteps {
       Optional<ImageExchange> images, String nodeId) {
     this.moves = moves;
     this.managers = managers;
-    this.uploads = new VolumeUploads(engine, moves, disks);
+    this.sources = new DataSources(engine, moves, disks);
+    this.uploads = new VolumeUploads(sources);
     this.restores = new VolumeRestores(engine, moves, disks);
-    this.tester = new RestoreTester(engine, moves, uploads.copies());
     this.owner = LockOwner.of(nodeId,
         moves.isOpen() ? Optional.of(moves.records().directory().toAbsolutePath().getParent()) : Optional.empty());
     this.images = images.map(ImageSnapshots::new);
   }
 
-  /** Unpauses the containers and deletes the copies of a backup that an earlier process has left. Does not block. */
+  /** Unpauses the containers and deletes the temporary files of a backup that an earlier process has left. Does not block. */
   public void removeLeftovers() {
     Thread.ofPlatform().daemon().name("backup-leftovers").start(() -> {
       try {
         if (moves.isOpen()) {
-          uploads.copies().removeLeftovers();
+          moves.backups().removeLeftovers();
         }
       } catch (IOException | RuntimeException failure) {
         log.debug("the next backup removes what an interrupted one has left", failure);
@@ -90,10 +93,13 @@ public final class VolumeSteps {
 
   /** @throws IOException if the outcome is unknown; the leader then asks again */
   public VolumeStepAnswer handle(VolumeStepCall call) throws IOException {
+    StartedStep step = startOrFind(call);
+    // The leader stores each report, so those of a long step are rare.
+    long seconds = Math.clamp(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - step.beganNanos()), 2, RESPONSE_TIMEOUT_SECONDS);
     try {
-      return startOrFind(call).get(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS).toBuilder().setDone(true).build();
+      return step.answer().get(seconds, TimeUnit.SECONDS).toBuilder().setDone(true).build();
     } catch (TimeoutException stillRunning) {
-      return VolumeStepAnswer.getDefaultInstance();
+      return VolumeStepAnswer.newBuilder().setProgress(step.progress().get()).build();
     } catch (ExecutionException failure) {
       throw new IOException(failure.getCause());
     } catch (InterruptedException interrupted) {
@@ -102,7 +108,7 @@ public final class VolumeSteps {
     }
   }
 
-  private synchronized Future<VolumeStepAnswer> startOrFind(VolumeStepCall call) {
+  private synchronized StartedStep startOrFind(VolumeStepCall call) {
     StepKey key = new StepKey(call.getVolume(), VolumeBackup.stepOf(call.getRun()));
     Optional<StartedStep> known = Optional.ofNullable(steps.get(key));
     Cancellation cancellation = known.map(StartedStep::cancellation).orElseGet(Cancellation::new);
@@ -110,7 +116,7 @@ public final class VolumeSteps {
       cancellation.cancel(call.getRun().getCancelReason());
     }
     if (known.isPresent() && known.get().answer().state() != Future.State.FAILED) {
-      return known.get().answer();
+      return known.get();
     }
     if (call.hasDowntimeLeft()) {
       cancellation.cancelAfter(WireTime.duration(call.getDowntimeLeft()), VolumeBackup.downtimeExceeded(call.getRun()));
@@ -118,47 +124,78 @@ public final class VolumeSteps {
     if (steps.size() >= MAX_REMEMBERED_STEPS) {
       steps.values().stream().filter(step -> step.answer().isDone()).findFirst().ifPresent(steps.values()::remove);
     }
-    FutureTask<VolumeStepAnswer> work = new FutureTask<>(() -> run(call, cancellation));
-    steps.put(key, new StartedStep(work, cancellation));
+    cancelOvertaken(call.getRun());
+    AtomicReference<String> progress = new AtomicReference<>("");
+    FutureTask<VolumeStepAnswer> work = new FutureTask<>(() -> run(call, cancellation, progress));
+    steps.put(key, new StartedStep(work, cancellation, progress, System.nanoTime()));
     Thread.ofPlatform().daemon().name("volume-backup").start(work);
-    return work;
+    return steps.get(key);
   }
 
-  private VolumeStepAnswer run(VolumeStepCall call, Cancellation cancellation) throws IOException {
+  /** After a deploy, the leader repeats a capture without waiting for its end. The earlier one must not finish later. */
+  private void cancelOvertaken(VolumeRun run) {
+    steps.forEach((key, started) -> {
+      VolumeRun other = key.step();
+      if (other.getStep() == Step.CAPTURE && other.getId().equals(run.getId()) && !other.equals(VolumeBackup.stepOf(run))) {
+        started.cancellation().cancel("a later step has replaced it");
+      }
+    });
+  }
+
+  private VolumeStepAnswer run(VolumeStepCall call, Cancellation cancellation, AtomicReference<String> progress)
+      throws IOException {
     VolumeRun run = call.getRun();
     VolumeStepAnswer answer =
-        run.getStep() == Step.SWAP ? restores.swap(call, cancellation) : runRestic(call, cancellation);
+        run.getStep() == Step.SWAP ? restores.swap(call, cancellation) : runRestic(call, cancellation, progress);
     if (!answer.getError().isEmpty()) {
-      log.warn("volume {}: {}", call.getVolume(), VisibleText.value(
+      log.warn("volume {}: {}", call.getVolume().isEmpty() ? "backups" : call.getVolume(), VisibleText.value(
           VolumeBackup.failure(run.toBuilder().setError(VisibleFields.withoutOutput(answer.getError())).build())));
     }
     return answer;
   }
 
-  private VolumeStepAnswer runRestic(VolumeStepCall call, Cancellation cancellation) {
+  private VolumeStepAnswer runRestic(VolumeStepCall call, Cancellation cancellation, AtomicReference<String> progress) {
+    // The managers require a name, and upkeep has none.
+    String subject = call.getVolume().isEmpty() ? call.getRun().getId() : call.getVolume();
     try {
-      Restic restic = new Restic(call.getTarget(), Restic.DEFAULT_IDLE_TIMEOUT, (target, step) -> useDirectory(
-          UseFolderRequest.newBuilder().setVolume(call.getVolume()).setTarget(target.getName()).setCall(step).build()),
+      Restic restic = new Restic(call.getTarget(), Restic.DEFAULT_IDLE_TIMEOUT,
+          (target, step) -> useDirectory(
+              UseFolderRequest.newBuilder().setVolume(subject).setTarget(target.getName()).setCall(step).build()),
           cache(call.getTarget()), cancellation, owner);
-      if (call.hasImage()) {
-        return images.orElseThrow(() -> new IOException("its node does not exchange images")).run(call, restic);
-      }
-      if (call.getRun().getIsTest()) {
-        return VolumeStepAnswer.newBuilder().setTest(tester.run(call, restic)).build();
-      }
-      switch (call.getRun().getStep()) {
-        case CHECK -> uploads.check(call, restic);
-        case SAVE -> uploads.save(call, restic);
-        case FETCH -> restores.fetch(call, restic);
-        case TIDY -> {
-          return new RepositoryUpkeep(call, restic).run();
-        }
-        default -> throw new IOException("its node does not support this step: upgrade its swarmd");
-      }
-      return VolumeStepAnswer.getDefaultInstance();
+      return run(call, new StepContext(restic, budget, progress));
     } catch (IOException | RuntimeException failure) {
       return failed(failure);
     }
+  }
+
+  private VolumeStepAnswer run(VolumeStepCall call, StepContext context) throws IOException {
+    Step step = call.getRun().getStep();
+    if (call.hasImage()) {
+      try (NodeBudget.Admission _ = context.admit(step == Step.FETCH ? NodeBudget.Lane.URGENT : NodeBudget.Lane.BACKGROUND)) {
+        return images.orElseThrow(() -> new IOException("its node does not exchange images")).run(call, context.restic());
+      }
+    }
+    if (call.getPartsCount() == 0) {
+      throw new IOException("the leader has an earlier release than its node: finish the upgrade of the managers");
+    }
+    if (call.getRun().getIsTest()) {
+      return new RestoreTester(sources, call, context).run();
+    }
+    return switch (step) {
+      case CHECK -> uploads.preUpload(call, context);
+      case CAPTURE -> new StackCapture(sources, call, context).run();
+      case SAVE -> uploads.save(call, context);
+      case FETCH -> {
+        restores.fetch(call, context);
+        yield VolumeStepAnswer.getDefaultInstance();
+      }
+      case TIDY -> {
+        try (NodeBudget.Admission _ = context.admit(NodeBudget.Lane.BACKGROUND)) {
+          yield new RepositoryUpkeep(call, context.restic()).run();
+        }
+      }
+      default -> throw new IOException("its node does not support this step: upgrade its swarmd");
+    };
   }
 
   static VolumeStepAnswer failed(Exception failure) {

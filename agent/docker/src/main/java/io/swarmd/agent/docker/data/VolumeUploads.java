@@ -1,229 +1,204 @@
 package io.swarmd.agent.docker.data;
 
-import com.google.protobuf.Timestamp;
-import io.swarmd.agent.access.TaskConnection;
-import io.swarmd.agent.docker.access.ContainerAccess;
-import io.swarmd.agent.docker.engine.Engine;
+import io.swarmd.agent.docker.capture.KeptCopies;
+import io.swarmd.agent.docker.capture.KeptCopy;
 import io.swarmd.api.v1.BackupSnapshot;
-import io.swarmd.api.v1.TaskCommand;
 import io.swarmd.api.v1.VolumeBackupPlan;
+import io.swarmd.api.v1.VolumeStamp;
+import io.swarmd.api.v1.VolumeStepAnswer;
 import io.swarmd.api.v1.VolumeStepCall;
 import io.swarmd.identity.file.Directories;
 import io.swarmd.model.backup.BackupLabels;
+import io.swarmd.model.backup.DataSnapshots;
 import io.swarmd.model.backup.SnapshotTags;
-import io.swarmd.model.backup.VolumeBackup;
+import io.swarmd.model.data.SlotVolumes;
 import io.swarmd.model.data.VolumeNames;
-import io.swarmd.model.digest.Sha256;
-import io.swarmd.model.schedule.ExecJob;
+import io.swarmd.model.time.WireTime;
 import io.swarmd.restic.Restic;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The steps CHECK and SAVE of a backup. Calls block and are thread-safe. */
+/** The steps CHECK and SAVE of a backup, in which one restic reads all of their parts. Calls block and are thread-safe. */
 final class VolumeUploads {
 
   private static final Logger log = LoggerFactory.getLogger(VolumeUploads.class);
 
-  private record PreUpload(Timestamp runBegan, String snapshot, Instant began) {}
+  private record PreUpload(String run, String snapshot, Instant began) {}
 
-  /** @param unread why some files are missing from the snapshot */
-  private record Upload(String snapshot, Optional<Restic.Failure> unread) {}
+  /** What restic reads for a part: its kept copy, or the files themselves. */
+  private record Source(VolumeStepCall part, Path files, Optional<VolumeStamp> stamp, long size, long allocatedBytes) {}
 
-  private final Engine engine;
-  private final VolumeMoves moves;
-  private final VolumeDirectories directories;
-  private final Optional<MountedDisks> disks;
-  private final LocalCopies copies;
-  /** By volume. If a restart loses one, SAVE reads more files but uploads no more. */
+  private final DataSources sources;
+  private final BackupDirectory directory;
+  /** By the first of their volumes. If a restart loses one, SAVE reads more files but uploads no more. */
   private final Map<String, PreUpload> preUploads = new ConcurrentHashMap<>();
 
-  VolumeUploads(Engine engine, VolumeMoves moves, Optional<MountedDisks> disks) {
-    this.engine = engine;
-    this.moves = moves;
-    this.directories = new VolumeDirectories(engine, moves.volumes());
-    this.disks = disks;
-    this.copies = new LocalCopies(engine, moves, this::files);
+  VolumeUploads(DataSources sources) {
+    this.sources = sources;
+    this.directory = sources.moves().backups();
   }
 
-  LocalCopies copies() {
-    return copies;
+  /** Uploads the files for stop mode while the tasks still run. */
+  VolumeStepAnswer preUpload(VolumeStepCall call, StepContext step) throws IOException {
+    VolumeStepAnswer.Builder answer = VolumeStepAnswer.newBuilder();
+    Map<String, Path> files = new LinkedHashMap<>();
+    for (VolumeStepCall part : call.getPartsList()) {
+      try {
+        files.put(DataSnapshots.path(part.getVolume()), sources.files(part).path());
+      } catch (IOException lost) {
+        answer.putParts(part.getVolume(), VolumeSteps.failed(lost));
+      }
+    }
+    if (files.isEmpty()) {
+      return answer.build();
+    }
+    try (NodeBudget.Admission _ = step.admit(NodeBudget.Lane.BACKGROUND)) {
+      Optional<String> parent = step.restic().backups().reversed().stream()
+          .filter(backup -> backup.getHost().equals(call.getVolume()) && DataSnapshots.hasManifest(backup))
+          .filter(backup -> !SnapshotTags.isForeign(backup, call.getSwarmId())).map(BackupSnapshot::getId).findFirst();
+      Instant began = Instant.now();
+      // An earlier pre-upload, which restic would choose, is no safe parent: see BackupScan.
+      Restic.Upload upload = upload(call, step, files, Map.of(), SnapshotTags.preUpload(call).build(),
+          List.of(parent.map(id -> "--parent=" + id).orElse("--force")));
+      preUploads.put(call.getVolume(), new PreUpload(call.getRun().getId(), upload.snapshot(), began));
+    }
+    return answer.build();
   }
 
-  void check(VolumeStepCall call, Restic restic) throws IOException {
-    requireClaimed(call);
+  VolumeStepAnswer save(VolumeStepCall call, StepContext step) throws IOException {
     VolumeBackupPlan plan = call.getRun().getPlan();
-    if (!BackupLabels.isDump(plan)) {
-      files(call);
-    }
-    if (BackupLabels.stopsTasks(plan)) {
-      preUpload(call, restic);
-    } else {
-      restic.awaitUnlocked();
-    }
-  }
-
-  private void requireClaimed(VolumeStepCall call) throws IOException {
-    if (call.hasClaim() && moves.isOpen()) {
-      moves.guard().require(call.getClaim());
-    }
-  }
-
-  private DataFiles files(VolumeStepCall call) throws IOException {
-    requireClaimed(call);
-    DataFiles files = directories.files(call);
-    if (files.isHostPath() && disks.isPresent()) {
-      disks.get().requireMounted(files.path());
-    }
-    return files;
-  }
-
-  private void preUpload(VolumeStepCall call, Restic restic) throws IOException {
-    Optional<String> parent = restic.snapshots("--host=" + call.getVolume(), "--tag=" + VolumeBackup.TAG).reversed().stream()
-        .filter(backup -> !SnapshotTags.isDump(backup) && !SnapshotTags.isForeign(backup, call.getSwarmId()))
-        .map(BackupSnapshot::getId).findFirst();
-    Instant began = Instant.now();
-    // An earlier pre-upload, which restic would choose, is no safe parent: see BackupScan.
-    Upload upload = upload(files(call), restic, SnapshotTags.preUpload(call),
-        List.of(parent.map(id -> "--parent=" + id).orElse("--force")));
-    preUploads.put(call.getVolume(), new PreUpload(call.getRun().getBegan(), upload.snapshot(), began));
-  }
-
-  void save(VolumeStepCall call, Restic restic) throws IOException {
-    String name = call.getVolume();
-    VolumeBackupPlan plan = call.getRun().getPlan();
-    requireClaimed(call);
-    BackupSnapshot.Builder snapshot = SnapshotTags.backup(call, moves.stamps().read(DataFiles.nameIn(call)));
+    VolumeStepAnswer.Builder answer = VolumeStepAnswer.newBuilder();
+    List<BackupSnapshot> saved = new ArrayList<>();
     if (BackupLabels.isDump(plan)) {
-      dump(call, restic, snapshot);
-    } else if (BackupLabels.pausesTasks(plan)) {
-      saveCopy(call, restic);
+      saved.add(new DumpUpload(sources, call.getParts(0), step).run());
     } else if (BackupLabels.stopsTasks(plan)) {
-      // No task starts meanwhile, even if the leader gives up.
-      moves.exclusively(name, () -> {
-        files(call).requireNoWriter(engine);
-        saveFiles(call, restic, snapshot);
-      });
+      whileNoTaskStarts(call.getPartsList(), () -> saveFiles(call, step).ifPresent(saved::add));
     } else {
-      saveFiles(call, restic, snapshot);
+      saveFiles(call, step).ifPresent(saved::add);
     }
-    log.info("{} is backed up to {}", VolumeNames.describe(name), plan.getTarget());
+    for (BackupSnapshot backup : DataSnapshots.expand(saved)) {
+      answer.putParts(backup.getHost(), VolumeStepAnswer.newBuilder().setSaved(SnapshotTags.brief(backup)).build());
+      log.info("{} is backed up to {}", VolumeNames.describe(backup.getHost()), plan.getTarget());
+    }
+    return answer.build();
   }
 
-  private void saveCopy(VolumeStepCall call, Restic restic) throws IOException {
+  /** Even if the leader gives up. */
+  private void whileNoTaskStarts(List<VolumeStepCall> parts, VolumeMoves.Work work) throws IOException {
+    if (parts.isEmpty()) {
+      work.run();
+      return;
+    }
+    sources.moves().exclusively(DataFiles.nameIn(parts.getFirst()), () -> {
+      sources.files(parts.getFirst()).requireNoWriter(sources.engine());
+      whileNoTaskStarts(parts.subList(1, parts.size()), work);
+    });
+  }
+
+  /** Empty if the target has all of it already. */
+  private Optional<BackupSnapshot> saveFiles(VolumeStepCall call, StepContext step) throws IOException {
+    boolean areStopped = BackupLabels.stopsTasks(call.getRun().getPlan());
+    Optional<PreUpload> parent = Optional.ofNullable(areStopped ? preUploads.remove(call.getVolume()) : null)
+        .filter(earlier -> earlier.run().equals(call.getRun().getId()));
+    List<KeptCopies.Reading> readings = new ArrayList<>();
     try {
-      LocalCopies.Copy copy = copies.of(call, restic.cancellation());
-      DataFiles files = new DataFiles(call.getVolume(), copy.directory().resolve(EngineVolumes.DATA), false);
-      long size = BackupScan.run(files.path(), Optional.empty(), restic.cancellation());
-      // A copy's times and inodes say nothing about what has changed.
-      Upload upload = upload(files, restic, SnapshotTags.backup(call, copy.stamp()).addTags(SnapshotTags.sizeTag(size)),
-          List.of("--force", Restic.timeOption(copy.moment())));
-      if (upload.unread().isPresent()) {
-        restic.run("forget", upload.snapshot());
-        throw upload.unread().get();
+      List<Source> all = new ArrayList<>();
+      for (VolumeStepCall part : call.getPartsList()) {
+        all.add(part.getVersion().isEmpty() ? original(part, parent, step) : copy(part, step, readings));
+      }
+      if (!call.getUnchangedSince().isEmpty() && step.restic().hasSnapshot(call.getUnchangedSince())) {
+        return Optional.empty();
+      }
+      // Stopped tasks wait for no other transfer.
+      try (NodeBudget.Admission _ = areStopped ? NodeBudget.Admission.UNCOUNTED : step.admit(NodeBudget.Lane.BACKGROUND)) {
+        return Optional.of(saveSources(call, step, all, parent));
       }
     } finally {
-      copies.discard(call);
+      readings.forEach(KeptCopies.Reading::close);
     }
   }
 
-  private void saveFiles(VolumeStepCall call, Restic restic, BackupSnapshot.Builder snapshot) throws IOException {
-    DataFiles files = files(call);
-    Optional<PreUpload> parent = Optional.ofNullable(preUploads.remove(call.getVolume()))
-        .filter(earlier -> earlier.runBegan().equals(call.getRun().getBegan()));
-    long size = BackupScan.run(files.path().toRealPath(), parent.map(PreUpload::began), restic.cancellation());
-    Upload upload = upload(files, restic, snapshot.addTags(SnapshotTags.sizeTag(size)),
-        parent.map(earlier -> "--parent=" + earlier.snapshot()).stream().toList());
+  private Source original(VolumeStepCall part, Optional<PreUpload> parent, StepContext step) throws IOException {
+    Path files = sources.files(part).path().toRealPath();
+    long size = BackupScan.run(files, parent.map(PreUpload::began), step.cancellation());
+    return new Source(part, files, sources.stamp(part), size, size);
+  }
+
+  private Source copy(VolumeStepCall part, StepContext step, List<KeptCopies.Reading> readings) throws IOException {
+    KeptCopies copies = directory.copies();
+    readings.add(copies.read(DataFiles.nameIn(part), part.getVersion(), step.cancellation()));
+    sources.requireClaimed(part);
+    KeptCopy copy = copies.of(DataFiles.nameIn(part));
+    return new Source(part, copy.data(), sources.stamp(part), copy.facts().size(), copy.facts().allocatedBytes());
+  }
+
+  private BackupSnapshot saveSources(VolumeStepCall call, StepContext step, List<Source> all, Optional<PreUpload> parent)
+      throws IOException {
+    Path run = directory.ofRun(call.getRun().getId());
+    boolean hasCopy = all.stream().anyMatch(source -> !source.part().getVersion().isEmpty());
+    Instant time = hasCopy ? Instant.parse(Files.readString(run.resolve(StackCapture.MOMENT))) : Instant.now();
+    BackupSnapshot.Builder snapshot = BackupSnapshot.newBuilder().setHost(DataSnapshots.host(call)).addTags(DataSnapshots.TAG)
+        .addAllTags(call.getTagsList()).setTime(WireTime.timestamp(time));
+    Map<String, Path> files = new LinkedHashMap<>();
+    for (Source source : all) {
+      snapshot.addTags(DataSnapshots.dataTag(source.part(), source.stamp(), source.size(), source.allocatedBytes()));
+      files.put(DataSnapshots.path(source.part().getVolume()), source.files());
+    }
+    Map<String, byte[]> manifests = Map.of(DataSnapshots.MANIFEST, ReadableManifest.of(snapshot.build(), call),
+        DataSnapshots.ENCRYPTED_MANIFEST, Files.readAllBytes(run.resolve(DataSnapshots.ENCRYPTED_MANIFEST)));
+    List<String> options = new ArrayList<>(List.of(Restic.timeOption(time)));
+    parent.ifPresent(earlier -> options.add("--parent=" + earlier.snapshot()));
+    Restic.Upload upload = upload(call, step, files, manifests, snapshot.build(), options);
     try {
-      // The volume may have been pruned while restic read it.
-      requireClaimed(call);
-      Optional<Restic.Failure> unread =
-          upload.unread().filter(failure -> BackupLabels.stopsTasks(call.getRun().getPlan()) || !failure.onlyFilesVanished());
-      if (unread.isPresent()) {
-        throw unread.get();
-      }
+      requireComplete(all, upload);
     } catch (IOException incomplete) {
-      restic.run("forget", upload.snapshot());
+      step.restic().run("forget", upload.snapshot());
       throw incomplete;
     }
+    return snapshot.setId(upload.snapshot()).build();
   }
 
-  /** Runs from the parent of the files, to include the owner and mode of the volume's root. */
-  private Upload upload(DataFiles files, Restic restic, BackupSnapshot.Builder snapshot, List<String> moreOptions)
-      throws IOException {
-    List<String> arguments = new ArrayList<>(List.of("backup", EngineVolumes.DATA));
-    arguments.addAll(options(snapshot));
-    arguments.addAll(moreOptions);
-    ByteArrayOutputStream output = new ByteArrayOutputStream();
-    try {
-      if (files.isHostPath()) {
-        uploadHostPath(files, restic, output, arguments);
-      } else {
-        restic.run(files.path().getParent(), output, arguments);
-      }
-    } catch (Restic.Failure failure) {
-      return new Upload(Restic.savedSnapshot(output).filter(_ -> failure.isIncomplete()).orElseThrow(() -> failure),
-          Optional.of(failure));
+  private void requireComplete(List<Source> all, Restic.Upload upload) throws IOException {
+    boolean hasLive = false;
+    for (Source source : all.stream().filter(each -> each.part().getVersion().isEmpty()).toList()) {
+      // The volume may have been pruned while restic read it.
+      sources.requireClaimed(source.part());
+      hasLive |= !BackupLabels.stopsTasks(source.part().getRun().getPlan());
     }
-    return new Upload(Restic.savedSnapshot(output).orElseThrow(() -> new IOException("restic reported no snapshot")),
-        Optional.empty());
-  }
-
-  /** All backups have their files under {@code _data}, so restic gets a host path mounted there. */
-  private void uploadHostPath(DataFiles files, Restic restic, OutputStream output, List<String> arguments) throws IOException {
-    // restic finds the previous backup by this path.
-    Path directory = copies.root().resolve(Sha256.hex(files.name()));
-    Directories.deleteTree(directory);
-    Path data = Files.createDirectories(directory.resolve(EngineVolumes.DATA));
-    Path mountPoint = Files.isDirectory(files.path()) ? data : Files.createFile(data.resolve(DataFiles.SINGLE_FILE));
-    restic.runWithMount(files.path(), mountPoint, directory, output, arguments);
-  }
-
-  private static List<String> options(BackupSnapshot.Builder snapshot) {
-    return List.of("--host=" + snapshot.getHost(), "--tag=" + String.join(",", snapshot.getTagsList()));
-  }
-
-  private void dump(VolumeStepCall call, Restic restic, BackupSnapshot.Builder snapshot) throws IOException {
-    restic.cancellation().check();
-    String container = moves.volumes().users(DataFiles.nameIn(call)).stream().filter(user -> user.isRunning() && user.isTask()
-            && user.labels().path("com.docker.swarm.task.id").asText().equals(call.getTaskId()))
-        .findFirst().orElseThrow(() -> new IOException("there is no running task to run the dump command in")).id();
-    List<String> words = ExecJob.words(call.getRun().getPlan().getHow());
-    AtomicLong size = new AtomicLong();
-    String saved = restic.whenUnlocked(() -> saveDump(container, words, restic, snapshot, size));
-    try {
-      restic.run("tag", "--add=" + SnapshotTags.sizeTag(size.get()), saved);
-    } catch (IOException locked) {
-      // The dump is good, and its review measures it.
-      log.info("the size of the dump of volume {} was not recorded: {}", call.getVolume(), locked.getMessage());
+    if (upload.unread().isPresent() && !(hasLive && upload.unread().get().onlyFilesVanished())) {
+      throw upload.unread().get();
     }
   }
 
-  /** Returns the id of the snapshot, and sets its size. */
-  private String saveDump(String container, List<String> words, Restic restic, BackupSnapshot.Builder snapshot, AtomicLong size)
-      throws IOException {
-    try (TaskConnection command = new ContainerAccess(engine,
-        () -> engine.ask(client -> client.inspectContainerCmd(container).exec()))
-        .run(TaskCommand.newBuilder().addAllWords(words).build())) {
-      try {
-        return restic.save(VolumeBackup.DUMP, into -> size.set(new DumpOutput(into).read(command, words)),
-            options(snapshot).toArray(String[]::new));
-      } catch (IOException failure) {
-        // It would keep its locks in the database.
-        command.kill();
-        throw failure;
+  /**
+   * @param files by their paths in the snapshot
+   * @param texts the contents of other files, by their names
+   */
+  private Restic.Upload upload(VolumeStepCall call, StepContext step, Map<String, Path> files, Map<String, byte[]> texts,
+      BackupSnapshot snapshot, List<String> options) throws IOException {
+    // restic finds the previous backup by this path. Only one upload of these files runs in each lane.
+    Path root = directory.temporary("upload-" + call.getRun().getStep() + "-" + SlotVolumes.hash(call.getVolume()));
+    Directories.deleteTree(root);
+    Files.createDirectories(root);
+    try {
+      for (Map.Entry<String, byte[]> text : texts.entrySet()) {
+        Files.write(root.resolve(text.getKey()), text.getValue());
       }
+      List<String> arguments = new ArrayList<>(options);
+      arguments.addAll(Restic.options(snapshot));
+      return step.restic().backUp(root, files, arguments, step::report);
+    } finally {
+      Directories.deleteTree(root);
     }
   }
 }

@@ -8,6 +8,7 @@ import io.swarmd.restic.Cancellation;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +29,7 @@ record WriterPause(Engine engine, PausedContainers containers, Map<DataFiles, Fi
     String limitExceeded) {
 
   private static final Logger log = LoggerFactory.getLogger(WriterPause.class);
-  private static final int MAX_LIVE_PASSES = 4;
+  private static final int MAX_LIVE_PASSES = 5;
   private static final int MAX_ATTEMPTS = 3;
   /** After a pass this short, another one would not shorten the pause. */
   private static final Duration SHORT_PASS = Duration.ofMillis(200);
@@ -37,7 +38,10 @@ record WriterPause(Engine engine, PausedContainers containers, Map<DataFiles, Fi
   /** Returns the moment. */
   Instant run(Cancellation cancellation) throws IOException {
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      copyWhileRunning(cancellation);
+      Optional<Instant> quiet = copyWhileRunning(cancellation);
+      if (quiet.isPresent()) {
+        return quiet.get();
+      }
       awaitStartedWriters(cancellation);
       Optional<Instant> moment = copyWhilePaused();
       if (moment.isPresent()) {
@@ -47,16 +51,26 @@ record WriterPause(Engine engine, PausedContainers containers, Map<DataFiles, Fi
     throw new IOException("its writers could not all be paused: they keep restarting, or the Engine cannot pause containers");
   }
 
-  private void copyWhileRunning(Cancellation cancellation) throws IOException {
+  /** Returns the moment if a pass has found nothing, so that no pause is needed. */
+  private Optional<Instant> copyWhileRunning(Cancellation cancellation) throws IOException {
+    Duration previous = ChronoUnit.FOREVER.getDuration();
     for (int pass = 0; pass < MAX_LIVE_PASSES; pass++) {
+      Instant moment = Instant.now();
       long began = System.nanoTime();
+      boolean hasChanges = false;
       for (FileCapture capture : captures.values()) {
-        capture.livePass(cancellation);
+        hasChanges |= capture.livePass(cancellation);
       }
-      if (System.nanoTime() - began < SHORT_PASS.toNanos()) {
-        return;
+      Duration took = Duration.ofNanos(System.nanoTime() - began);
+      if (!hasChanges) {
+        return Optional.of(moment);
       }
+      if (took.compareTo(SHORT_PASS) < 0 || took.compareTo(previous) >= 0) {
+        break;
+      }
+      previous = took;
     }
+    return Optional.empty();
   }
 
   /** A pause ends the start period of a health check, in which failures do not count. */

@@ -9,6 +9,7 @@ import io.swarmd.api.v1.ImageStep;
 import io.swarmd.api.v1.VolumeStepAnswer;
 import io.swarmd.api.v1.VolumeStepCall;
 import io.swarmd.images.Blob;
+import io.swarmd.model.backup.DataSnapshots;
 import io.swarmd.restic.Restic;
 import java.io.IOException;
 import java.util.List;
@@ -36,6 +37,9 @@ public record ImageSnapshots(ImageExchange exchange) {
         load(call.getImage(), saved.getLast(), restic);
       }
       default -> {
+        if (!restic.snapshots("--tag=" + DataSnapshots.imageTag(call.getVolume())).isEmpty()) {
+          return VolumeStepAnswer.newBuilder().setStillNeeded(true).build();
+        }
         // The next backup of the swarm prunes its data.
         for (BackupSnapshot snapshot : saved) {
           restic.run("forget", snapshot.getId());

@@ -1,17 +1,15 @@
 package io.swarmd.agent.docker.isolated;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.transport.DockerHttpClient;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.agent.docker.engine.EngineRefusal;
 import java.io.IOException;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/** A container from an {@link IsolatedSpec}, which is removed when it is closed. Calls block. */
+/** A container of an {@link IsolatedStack}. Calls block. */
 public final class IsolatedContainer implements AutoCloseable {
 
   private static final int LOG_LINES = 5;
@@ -23,22 +21,16 @@ public final class IsolatedContainer implements AutoCloseable {
   private final Engine engine;
   private final String name = IsolatedSpec.LABEL + "-" + UUID.randomUUID();
 
-  public IsolatedContainer(Engine engine) {
+  IsolatedContainer(Engine engine) {
     this.engine = engine;
   }
 
-  /** Removes those that an earlier process has left. */
-  public static void removeAll(Engine engine) {
-    String filter = URLEncoder.encode("{\"label\":[\"" + IsolatedSpec.LABEL + "\"]}", StandardCharsets.UTF_8);
-    engine.json("/containers/json?all=1&filters=" + filter).forEach(container -> remove(engine, container.path("Id").asText()));
-  }
-
-  private static void remove(Engine engine, String container) {
+  static void remove(Engine engine, String container) {
     engine.tryRemove(client -> client.removeContainerCmd(container).withForce(true).withRemoveVolumes(true).exec());
   }
 
-  public void start(ObjectNode request) {
-    engine.create(name, request);
+  /** Also after it has exited. */
+  public void start() {
     engine.ask(client -> {
       client.startContainerCmd(name).exec();
       return true;

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.swarmd.model.data.HostPaths;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +11,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Builds the request for a copy of a container. It has no network, no privileges, no devices and no other writable mount, and
+ * Builds the request for a copy of a container. It has no privileges, no devices and no other writable mount, and
  * is the first that the kernel ends when memory runs out. Pure.
  *
  * @param original as the Engine inspects it
@@ -33,7 +32,7 @@ public record IsolatedSpec(JsonNode original) {
     ObjectNode request = JsonNodeFactory.instance.objectNode().put("Image", original.path("Image").asText());
     copy(original.path("Config"), CONFIG, request);
     request.putObject("Labels").put(LABEL, "true");
-    ObjectNode host = request.putObject("HostConfig").put("NetworkMode", "none").put("OomScoreAdj", MAX_OOM_SCORE)
+    ObjectNode host = request.putObject("HostConfig").put("OomScoreAdj", MAX_OOM_SCORE)
         .put("CpuShares", CPU_SHARES);
     copy(original.path("HostConfig"), HOST_CONFIG, host);
     ArrayNode mounts = host.putArray("Mounts");
@@ -63,15 +62,5 @@ public record IsolatedSpec(JsonNode original) {
 
   private static boolean writes(JsonNode mount) {
     return mount.path("RW").asBoolean(true);
-  }
-
-  /** The target of a mount with data that the copy lacks. Engines name the volumes of an image with 64 hexadecimal digits. */
-  public Optional<String> otherData(Function<JsonNode, Optional<Path>> sources) {
-    return original.path("Mounts").valueStream().filter(mount -> writes(mount) && sources.apply(mount).isEmpty())
-        .filter(mount -> switch (mount.path("Type").asText()) {
-          case "volume" -> !mount.path("Name").asText().matches("\\p{XDigit}{64}");
-          case "bind" -> !HostPaths.isSystem(mount.path("Source").asText());
-          default -> false;
-        }).map(mount -> mount.path("Destination").asText()).findFirst();
   }
 }

@@ -1,5 +1,7 @@
 package io.swarmd.agent.docker.capture;
 
+import static io.swarmd.agent.docker.capture.Trees.digest;
+import static io.swarmd.agent.docker.capture.Trees.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -11,53 +13,56 @@ import io.swarmd.testtools.Waits;
 import java.io.IOException;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("longer")
 class FileCaptureTest {
-
-  /** GNU tar's view of a tree: names, types, owners, modes, times, links, extended attributes and contents. */
-  private static final String DIGEST = "tar -c --sort=name --format=posix --pax-option=exthdr.name=x,delete=atime,delete=ctime "
-      + "--numeric-owner --xattrs --xattrs-include='*' . | sha256sum; find . -printf '%p %y %m %n %T@\\n' | sort";
 
   @TempDir
   private Path root;
   private Path source;
   private final Cancellation cancellation = new Cancellation();
 
+  private KeptCopies copies;
+  private Round round;
+
   @BeforeEach
   void createSource() throws IOException {
     source = Files.createDirectory(root.resolve("source"));
+    copies = new KeptCopies(root.resolve("node"));
   }
 
-  private static String shell(Path directory, String script) throws IOException {
-    Process shell = new ProcessBuilder("bash", "-ec", script).directory(directory.toFile()).redirectErrorStream(true).start();
-    String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
-    assertThat(shell.onExit().join().exitValue()).as(output).isZero();
-    return output;
+  @AfterEach
+  void stop() {
+    copies.close();
   }
 
   private FileCapture copiedOnce() throws IOException {
-    FileCapture capture = new FileCapture(source, root.resolve("work"));
+    round = copies.beginRound(cancellation);
+    FileCapture capture = round.add("data", source);
     capture.livePass(cancellation);
     return capture;
   }
 
   private Path finish(FileCapture capture) throws IOException {
-    capture.lastPass(cancellation);
-    capture.build(root.resolve("copy"));
-    return root.resolve("copy");
+    try (Round open = round) {
+      capture.lastPass(cancellation);
+      open.commit(cancellation);
+    }
+    return copies.of("data").data();
   }
 
   private void awaitRest(Path file) {
@@ -78,13 +83,14 @@ class FileCaptureTest {
 
     Path copy = finish(copiedOnce());
 
-    assertThat(shell(copy, DIGEST)).isEqualTo(shell(source, DIGEST));
+    assertThat(digest(copy)).isEqualTo(digest(source));
     assertThat(Long.parseLong(shell(copy, "du -k sparse | cut -f1").strip())).isLessThan(64);
   }
 
   private FileCapture withDatabaseKept() throws IOException {
     FileCapture capture = copiedOnce();
-    capture.keep(capture.onlinePass(path -> path.equals("db") || path.startsWith("db/table"), cancellation));
+    capture.onlinePass(cancellation);
+    capture.freeze(path -> path.equals("db") || path.startsWith("db/table"));
     return capture;
   }
 
@@ -111,18 +117,43 @@ class FileCaptureTest {
     assertThat(root.resolve("outside")).isEmptyDirectory();
   }
 
+  static Stream<String> changes() {
+    return Stream.of("echo ONE > a/file", "echo more >> a/file", "truncate -s 1 a/file", "rm -r a", "chmod 600 a/file",
+        "mv a c; mv b a", "rm -r a; echo file > a", "rm b/file; mkdir b/file; echo new > b/file/new", "ln a/file b/other",
+        "touch -r a/file time; echo ONE > a/file; touch -r time a/file", "printf x | dd of=large bs=1 seek=300000 conv=notrunc",
+        "rm a/file; ln b/file a/file", "ln -sf b/file a/file", "fallocate -p -o 4096 -l 8192 large", "rm -r a; ln -s b a",
+        "mv large a/file", "printf x | dd of=$'\\xff' bs=1 seek=500000 conv=notrunc",
+        "rm linked", "echo more >> linked", "cp linked new; mv new b/other-link");
+  }
+
+  private void fill() throws IOException {
+    shell(source, "mkdir a b; echo one > a/file; echo two > b/file; head -c 700000 /dev/urandom > large; "
+        + "truncate -s 1M $'\\xff'; echo three > linked; ln linked b/other-link");
+    awaitRest(source.resolve("linked"));
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"echo ONE > a/file", "echo more >> a/file", "truncate -s 1 a/file", "rm -r a", "chmod 600 a/file",
-      "mv a c; mv b a", "rm -r a; echo file > a", "rm b/file; mkdir b/file; echo new > b/file/new", "ln a/file b/other",
-      "touch -r a/file time; echo ONE > a/file; touch -r time a/file", "printf x | dd of=large bs=1 seek=300000 conv=notrunc"})
+  @MethodSource("changes")
   void lastPassHasWhatChangedAfterTheCopy(String change) throws IOException {
-    shell(source, "mkdir a b; echo one > a/file; echo two > b/file; head -c 700000 /dev/urandom > large");
-    awaitRest(source.resolve("large"));
+    fill();
     FileCapture capture = copiedOnce();
 
     shell(source, change);
 
-    assertThat(shell(finish(capture), DIGEST)).isEqualTo(shell(source, DIGEST));
+    assertThat(digest(finish(capture))).isEqualTo(digest(source));
+  }
+
+  @ParameterizedTest
+  @MethodSource("changes")
+  void nextRoundHasWhatChangedAfterTheLastOne(String change) throws IOException {
+    fill();
+    finish(copiedOnce());
+    String version = copies.of("data").facts().version();
+
+    shell(source, change);
+
+    assertThat(digest(finish(copiedOnce()))).isEqualTo(digest(source));
+    assertThat(copies.of("data").facts().version()).isNotEqualTo(version);
   }
 
   @Test
@@ -157,11 +188,14 @@ class FileCaptureTest {
   @ValueSource(strings = {"mkfifo new", "ln -s /etc/passwd new", "echo other > new"})
   void readsNothingThatHasReplacedAListedFile(String replacement) throws IOException {
     Path file = Files.writeString(source.resolve("file"), "text");
-    FileEntry listed = FileListing.of(file, root.resolve("errors")).entries().getFirst();
+    FileEntry listed;
+    try (ListingFile.Reader<FileEntry> entries = FileListing.of(file, root).entries()) {
+      listed = entries.take().orElseThrow();
+    }
 
     shell(source, replacement + "; mv new file");
 
-    assertThatThrownBy(() -> SourceFiles.open(RawPath.of(file), listed).close()).hasMessageContaining("was replaced");
+    assertThatThrownBy(() -> new SourceFile(RawPath.of(file), listed).close()).hasMessageContaining("was replaced");
   }
 
   @Test
@@ -170,14 +204,14 @@ class FileCaptureTest {
     FileCapture capture = copiedOnce();
 
     assertThat(finish(capture)).hasContent("rows");
-    assertThat(capture.isFile()).isTrue();
+    Files.writeString(source, "more rows");
+    assertThat(finish(copiedOnce())).hasContent("more rows");
   }
 
   @Test
-  void refusesWhatWouldFillTheDisk() throws IOException {
-    shell(source, "truncate -s " + Files.getFileStore(source).getTotalSpace() + " huge");
+  void holesTakeNoSpace() throws IOException {
+    shell(source, "truncate -s " + Files.getFileStore(source).getTotalSpace() + " huge; echo end >> huge");
 
-    assertThatThrownBy(this::copiedOnce).isInstanceOf(TooLargeException.class).hasMessageContaining("its local copy needs");
-    assertThat(root.resolve("work/contents")).isEmptyDirectory();
+    assertThat(shell(finish(copiedOnce()), "tail -c 4 huge; du -k huge | cut -f1").lines()).containsExactly("end", "4");
   }
 }

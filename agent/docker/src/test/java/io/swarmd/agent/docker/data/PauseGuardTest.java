@@ -3,7 +3,8 @@ package io.swarmd.agent.docker.data;
 import static io.swarmd.testtools.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarmd.agent.docker.capture.FileCapture;
+import io.swarmd.agent.docker.capture.KeptCopies;
+import io.swarmd.agent.docker.capture.Round;
 import io.swarmd.restic.Cancellation;
 import io.swarmd.testtools.engine.Engine;
 import io.swarmd.testtools.engine.EngineImage;
@@ -60,9 +61,10 @@ class PauseGuardTest {
     public static void main(String[] arguments) throws IOException {
       Path directory = Path.of(arguments[0]);
       Path data = Path.of(arguments[1]);
-      try (var client = new io.swarmd.agent.docker.engine.Engine("unix://" + directory.resolve("relay.sock"))) {
+      try (var client = new io.swarmd.agent.docker.engine.Engine("unix://" + directory.resolve("relay.sock"));
+          KeptCopies copies = new KeptCopies(directory.resolve("copies")); Round round = copies.beginRound(new Cancellation())) {
         new WriterPause(client, new PausedContainers(client, directory.resolve("paused-containers")),
-            Map.of(new DataFiles("data", data, false), new FileCapture(data, directory.resolve("copy"))),
+            Map.of(new DataFiles("data", data, false), round.add("data", data)),
             Duration.parse(arguments[2]), EXCEEDED).run(new Cancellation());
       }
     }

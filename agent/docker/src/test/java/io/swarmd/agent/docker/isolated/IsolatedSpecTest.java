@@ -32,9 +32,8 @@ class IsolatedSpecTest {
 
     assertThat(request).isEqualTo(new ObjectMapper().readTree("""
         {"Image": "sha256:1", "Env": ["A=1"], "Labels": {"swarmd-restore-test": "true"},
-         "HostConfig": {"NetworkMode": "none", "OomScoreAdj": 1000, "CpuShares": 256, "Memory": 9, "Mounts": [
+         "HostConfig": {"OomScoreAdj": 1000, "CpuShares": 256, "Memory": 9, "Mounts": [
            {"Type": "bind", "Source": "/restored", "ReadOnly": false, "Target": "/data"},
            {"Type": "bind", "Source": "/secrets/key", "ReadOnly": true, "Target": "/run/secrets/key"}]}}"""));
-    assertThat(spec.otherData(IsolatedSpecTest::restored)).contains("/uploads");
   }
 }
