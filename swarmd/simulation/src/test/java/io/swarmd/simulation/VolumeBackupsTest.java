@@ -87,40 +87,6 @@ class VolumeBackupsTest {
   private String home;
   private String other;
 
-  /** The content of a volume is also its size. */
-  private final class Volumes implements SimulatedVolumeBackups.Disks {
-
-    @Override
-    public Optional<Data> read(String nodeId, String volume) {
-      return Optional.ofNullable(volumes.get(List.of(nodeId, volume)));
-    }
-
-    @Override
-    public void write(String nodeId, String volume, Data data) {
-      volumes.put(List.of(nodeId, volume), data);
-    }
-
-    @Override
-    public void remove(String nodeId, String volume) {
-      volumes.remove(List.of(nodeId, volume));
-    }
-
-    @Override
-    public boolean isInUse(String nodeId, String volume) {
-      return volume.equals("data") && !worker(nodeId).machine().running().isEmpty();
-    }
-
-    @Override
-    public boolean isUp(String nodeId) {
-      return !lost.contains(nodeId);
-    }
-
-    @Override
-    public long size(long content) {
-      return content;
-    }
-  }
-
   @ParameterizedTest
   @EnumSource(names = {"CHECK", "CAPTURE", "STOP", "SAVE", "TIDY"})
   void nextLeaderResumesAndTaskRestarts(Step step) {
@@ -548,7 +514,8 @@ class VolumeBackupsTest {
     environment = new SimulatedEnvironment(1);
     cluster = new CheckedCluster(environment, 2, LogFaults.NONE);
     cluster.network().conditions(Conditions.GOOD);
-    nodes = new SimulatedVolumeBackups(environment, new Volumes(), STEP);
+    nodes = new SimulatedVolumeBackups(environment,
+        new NumberedVolumes(volumes, lost, nodeId -> !worker(nodeId).machine().running().isEmpty()), STEP);
     cluster.managers().forEach(manager -> manager.setBackupNodes(nodes, nodes));
     for (SimulatedWorker worker : cluster.workers()) {
       worker.machine().behavior(TaskBehavior.CALM);

@@ -332,7 +332,8 @@ class MovesBetweenEnginesTest implements RemoteVolumes {
         VolumeMoves moves = new VolumeMoves(engine)) {
       moves.open(records("b"), Optional.empty());
       VolumeSteps steps = new VolumeSteps(engine, moves, Optional.empty(), null, Optional.empty(), "node");
-      VolumeStepCall step = VolumeStepCall.newBuilder().setVolume(volume).setRun(run).build();
+      VolumeStepCall part = VolumeStepCall.newBuilder().setVolume(volume).setRun(run).build();
+      VolumeStepCall step = run.getStep() == VolumeRun.Step.SWAP ? part : part.toBuilder().addParts(part).build();
       return await().atMost(RealEngine.TIMEOUT).until(() -> steps.handle(step), VolumeStepAnswer::getDone);
     }
   }

@@ -88,9 +88,8 @@ final class ServicesRestore {
     } else if (call.isReady()) {
       VolumeRun.Builder run = operation.run(operation.parts().getFirst()).toBuilder();
       run.getPlanBuilder().setTarget(services.getTarget());
-      VolumeStepCall request =
-          VolumeStepCall.newBuilder().setVolume(image.getHost()).setImage(image.getImage()).setRun(run).setTarget(target.get())
-              .build();
+      VolumeStepCall request = VolumeStepCall.newBuilder().setVolume(image.getHost()).setImage(image.getImage()).setRun(run)
+          .setTarget(target.get()).build();
       call.start(operation.now(), () -> parts.nodes().step(request));
     }
   }

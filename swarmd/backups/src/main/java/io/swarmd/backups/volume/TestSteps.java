@@ -87,8 +87,10 @@ record TestSteps(Operation operation) implements Steps {
         .filter(task -> seen.add(List.of(task.getServiceId(), Homes.namesOf(task, view))))
         .forEach(task -> call.addTests(RestoreTestRequests.of(task, names, view)));
     String stack = operation.data().getStack();
-    ManifestKey.of(stack, view).filter(_ -> !stack.isEmpty())
-        .ifPresent(key -> call.setRevisionDigest(key.identify(Manifests.ofCurrent(stack, view)).getDigest()));
+    if (!stack.isEmpty()) {
+      ManifestKey.of(stack, view)
+          .ifPresent(key -> call.setRevisionDigest(key.identify(Manifests.ofCurrent(stack, view)).getDigest()));
+    }
   }
 
   /** Only a test that restores the files ends the failure of an earlier one. */

@@ -56,9 +56,8 @@ record VolumeTasks(String volume, List<Task> tasks, StoreView view) {
 
   /** Stopping would lose a job's work, and an update would count it as a failure. */
   boolean areBusy() {
-    return tasks.stream().anyMatch(task ->
-        (task.hasJobIteration() && TaskStates.wanted(task))
-|| service(task).filter(VolumeTasks::isUpdating).isPresent());
+    return tasks.stream().anyMatch(task -> (task.hasJobIteration() && TaskStates.wanted(task))
+        || service(task).filter(VolumeTasks::isUpdating).isPresent());
   }
 
   static boolean isUpdating(Service service) {

@@ -105,9 +105,9 @@ final class ManifestObjects {
     String name = Index.nameKey(kind.table().objectName(current));
     Stream<String> formers = Stream.concat(store.find(Index.FORMER_SECRET, name).stream().map(Secret::getId),
         store.find(Index.FORMER_CONFIG, name).stream().map(Config::getId));
+    Stream<String> versions = Stream.concat(Stream.of(kind.table().id(current)), formers);
     return !isOwn(kind.annotations().apply(kind.spec().apply(current)))
-        || Stream.concat(Stream.of(kind.table().id(current)), formers)
-        .anyMatch(id -> !store.find(Index.VOLUME_BY_SECRET, id).isEmpty()
+        || versions.anyMatch(id -> !store.find(Index.VOLUME_BY_SECRET, id).isEmpty()
             || store.find(kind.users(), id).stream().anyMatch(user -> !isOwn(user.getSpec().getAnnotations())));
   }
 

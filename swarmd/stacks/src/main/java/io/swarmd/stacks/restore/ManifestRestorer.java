@@ -91,11 +91,12 @@ public record ManifestRestorer(Planner.Parts parts, Store store, Executor worker
   private CompletableFuture<?> commit(RestoredServices services, DryRun draft) {
     CompletableFuture<?> committed = CompletableFuture.completedFuture(null);
     for (Consumer<Transaction> writes : draft.transactions()) {
-      Function<Transaction, Boolean> checked =
-          head -> Calls.runAs(user(services), POLICY.rightsOf(user(services), head), head, tx -> {
+      Function<Transaction, Boolean> write = tx -> {
         writes.accept(tx);
         return true;
-      }, new TeamBytes());
+      };
+      Function<Transaction, Boolean> checked =
+          head -> Calls.runAs(user(services), POLICY.rightsOf(user(services), head), head, write, new TeamBytes());
       committed = committed.thenCompose(_ -> store.update(Author.withAuthor(services.getAuthor(), authors, checked)));
     }
     return committed;

@@ -137,9 +137,8 @@ public final class KeptCopies implements AutoCloseable {
       use.source = Optional.of(source);
     }
     use.comparesAll = Instant.now().isAfter(use.comparedAt.plus(COMPARISON_INTERVAL));
-    FileCapture capture =
-        new FileCapture(copy, source, round.resolve(copy.directory().getFileName()), use.finder, new DiskRoom(this),
-            use.comparesAll);
+    Path inRound = round.resolve(copy.directory().getFileName());
+    FileCapture capture = new FileCapture(copy, source, inRound, use.finder, new DiskRoom(this), use.comparesAll);
     use.isInRound = true;
     return capture;
   }

@@ -36,9 +36,9 @@ record TracedDisk(long device, long disk, long firstSector, long sectors) {
     boolean isPartition = Files.exists(device.resolve("partition"));
     Path disk = isPartition ? device.getParent() : device;
     Path volume = disk.resolve("dm/uuid");
-    require(TESTED_DISKS.matcher(disk.getFileName().toString()).matches()
-        || (Files.exists(volume) && read(volume).startsWith("LVM-")),
-        "its kind of disk has not been tested");
+    boolean isLogicalVolume = Files.exists(volume) && read(volume).startsWith("LVM-");
+    require(isLogicalVolume
+        || TESTED_DISKS.matcher(disk.getFileName().toString()).matches(), "its kind of disk has not been tested");
     long sectors = Long.parseLong(read(device.resolve("size")));
     require(sectors / SECTORS_PER_BLOCK < MAX_BLOCKS, "it is too large");
     return new TracedDisk(number(device), number(disk), isPartition ? Long.parseLong(read(device.resolve("start"))) : 0, sectors);

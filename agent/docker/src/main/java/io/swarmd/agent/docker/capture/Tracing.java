@@ -63,9 +63,8 @@ final class Tracing implements Closeable {
 
   /** Also removes those of processes that have died. The kernel refuses that for one in use. */
   private static Path newInstance() throws IOException {
-    if (!Files.isDirectory(INSTANCES)
-        && ProgramOutput.of(List.of("mount", "-t", "tracefs", "tracefs", INSTANCES.getParent().toString()))
-        .isEmpty()) {
+    List<String> mount = List.of("mount", "-t", "tracefs", "tracefs", INSTANCES.getParent().toString());
+    if (!Files.isDirectory(INSTANCES) && ProgramOutput.of(mount).isEmpty()) {
       throw new IOException("tracefs cannot be mounted");
     }
     for (Path instance : Directories.children(INSTANCES)) {
@@ -78,9 +77,8 @@ final class Tracing implements Closeable {
 
   /** Lasts until somebody deletes the file. */
   synchronized void turnOff(String file) throws IOException {
-    String problem =
-        "tracing has missed a change to " + VisibleText.value(file) + ", so backups on its node compare whole files, "
-        + "and those of the last day may be damaged. Report this; to trace again, delete " + offFile;
+    String problem = "tracing has missed a change to " + VisibleText.value(file) + ", so backups on its node compare whole "
+        + "files, and those of the last day may be damaged. Report this; to trace again, delete " + offFile;
     log.warn("tracing of changed blocks is turned off, as it has missed a change to {}", VisibleText.value(file));
     DurableFile.write(offFile, problem.getBytes(UTF_8), DurableFile.PRIVATE);
     close();

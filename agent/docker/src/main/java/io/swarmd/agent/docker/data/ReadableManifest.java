@@ -22,9 +22,8 @@ final class ReadableManifest {
     ObjectNode manifest = JsonNodeFactory.instance.objectNode().put("stack", call.getStack())
         .put("time", SnapshotTags.time(snapshot).toString()).put("revision", SnapshotTags.revision(snapshot));
     ArrayNode data = manifest.putArray("data");
-    DataSnapshots.expand(List.of(snapshot))
-        .forEach(part ->
-            data.addObject().put("name", part.getHost()).put("path", "/" + part.getPath()).put("size", part.getSize()));
+    DataSnapshots.expand(List.of(snapshot)).forEach(part ->
+        data.addObject().put("name", part.getHost()).put("path", "/" + part.getPath()).put("size", part.getSize()));
     ArrayNode elsewhere = manifest.putArray("inOtherSnapshots");
     Stream.concat(DataSnapshots.with(snapshot).stream(), DataSnapshots.others(snapshot).stream())
         .filter(name -> !call.containsLeftOut(name)).forEach(elsewhere::add);

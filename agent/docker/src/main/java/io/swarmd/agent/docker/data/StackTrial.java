@@ -115,9 +115,8 @@ record StackTrial(DataSources sources, VolumeStepCall call, Map<VolumeStepCall, 
       originals.put(part, new VolumeDirectories(engine(), sources.moves().volumes()).files(part));
     }
     Map<String, String> containers = new HashMap<>();
-    engine().json("/containers/json")
-        .forEach(container ->
-            containers.put(container.at("/Labels/com.docker.swarm.task.id").asText(), container.path("Id").asText()));
+    engine().json("/containers/json").forEach(container ->
+        containers.put(container.at("/Labels/com.docker.swarm.task.id").asText(), container.path("Id").asText()));
     List<Copy> copies = new ArrayList<>();
     for (RestoreTestCall test : call.getTestsList()) {
       String container = containers.get(test.getTaskId());

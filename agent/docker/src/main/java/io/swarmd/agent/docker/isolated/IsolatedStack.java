@@ -46,9 +46,8 @@ public final class IsolatedStack implements AutoCloseable {
    */
   public synchronized IsolatedContainer add(ObjectNode request, List<String> names) {
     if (!hasNetwork) {
-      engine.ask(client ->
-          client.createNetworkCmd().withName(network).withDriver("bridge").withInternal(true).withOptions(OPTIONS)
-          .withLabels(Map.of(IsolatedSpec.LABEL, "true")).exec());
+      engine.ask(client -> client.createNetworkCmd().withName(network).withDriver("bridge").withInternal(true)
+          .withOptions(OPTIONS).withLabels(Map.of(IsolatedSpec.LABEL, "true")).exec());
       hasNetwork = true;
     }
     ObjectNode attached = request.deepCopy();

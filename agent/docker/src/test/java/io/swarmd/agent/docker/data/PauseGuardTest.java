@@ -77,7 +77,8 @@ class PauseGuardTest {
     machine = Machine.start("alpha", folder.path());
     engine = new Engine(machine, folder.path().resolve("engine"));
     EngineImage.importInto(engine);
-    engine.docker("run", "-d", "--name=writer", "--network=none", "-v", "data:/data", EngineImage.NAME, "sleep", "3600").orFail();
+    engine.docker("run", "-d", "--name=writer", "--network=none", "-v", "data:/data", EngineImage.NAME, "bash", "-c",
+        "while echo row >> /data/rows; do sleep 0.05; done").orFail();
   }
 
   @AfterAll
