@@ -39,7 +39,7 @@ class InterruptedMigrationsSoakTest {
         debugger.runTo(Files.class, "move"); // the new file is written, and not in place yet
         daemon.close();
       }
-      for (StoreMigration migration : StoreMigration.ALL) {
+      for (StoreMigration migration : StoreMigration.all()) {
         Debugger debugger = debug(daemon);
         debugger.runTo(migration.getClass(), "units");
         debugger.runTo(migration.getClass(), "units"); // its objects are committed, and its progress is not

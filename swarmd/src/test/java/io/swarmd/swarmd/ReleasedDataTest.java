@@ -101,7 +101,7 @@ class ReleasedDataTest {
     GetExtensionRequest record = GetExtensionRequest.newBuilder().setExtensionId(MigrationRecord.ID).build();
     await().atMost(WAIT_TIMEOUT).untilAsserted(() -> assertThat(
         swarm.control(manager).getExtension(record).getExtension().getAnnotations().getLabelsMap())
-        .containsOnlyKeys(StoreMigration.ALL.stream().map(StoreMigration::name).toList()));
+        .containsOnlyKeys(StoreMigration.all().stream().map(StoreMigration::name).toList()));
   }
 
   @ParameterizedTest

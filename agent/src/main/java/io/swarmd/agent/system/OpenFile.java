@@ -14,10 +14,12 @@ public final class OpenFile implements AutoCloseable {
   private static final NativeFunction LSEEK = new NativeFunction("lseek");
   private static final NativeFunction IOCTL = new NativeFunction("ioctl");
   private static final NativeFunction READ = new NativeFunction("read");
+  private static final NativeFunction PREAD = new NativeFunction("pread");
 
   private static final int O_RDWR = 2;
   private static final int O_NONBLOCK = 0x800;
-  /** On x86-64. */
+  /** Both on x86-64. */
+  private static final int O_DIRECT = 0x4000;
   private static final int O_TMPFILE = 0x410000;
   private static final int SEEK_DATA = 3;
   private static final int SEEK_HOLE = 4;
@@ -47,6 +49,11 @@ public final class OpenFile implements AutoCloseable {
   /** For reading, which never waits. */
   public static OpenFile of(Path path) throws IOException {
     return new OpenFile(path, O_NONBLOCK);
+  }
+
+  /** For reading what the disk has, in whole blocks. */
+  public static OpenFile direct(Path path) throws IOException {
+    return new OpenFile(path, O_DIRECT);
   }
 
   /** A file without a name, which leaves no trace in the directory. */
@@ -112,6 +119,15 @@ public final class OpenFile implements AutoCloseable {
   public int read(MemorySegment buffer) throws IOException {
     int length = SystemCalls.uninterrupted(READ, descriptor, buffer.address(), buffer.byteSize());
     return length == -EAGAIN ? 0 : SystemCalls.require(length, "read a file");
+  }
+
+  /** Advances the buffer, which must be a direct one. Returns 0 at the end of the file. */
+  public int read(ByteBuffer buffer, long offset) throws IOException {
+    long address = MemorySegment.ofBuffer(buffer).address();
+    int length =
+        SystemCalls.require(SystemCalls.uninterrupted(PREAD, descriptor, address, buffer.remaining(), offset), "read a file");
+    buffer.position(buffer.position() + length);
+    return length;
   }
 
   @Override

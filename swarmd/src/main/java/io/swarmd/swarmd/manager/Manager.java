@@ -208,7 +208,7 @@ public final class Manager implements AutoCloseable {
   private Leadership newLeadership(ManagerSettings settings, NodeCredentials self) {
     ClusterInitializer firstObjects = new ClusterInitializer(environment, store, settings.directory().certificates(), self,
         settings.cluster(), settings.availability());
-    StoreMigrator migrator = new StoreMigrator(store, loops.newLoop("migrations"), StoreMigration.ALL);
+    StoreMigrator migrator = new StoreMigrator(store, loops.newLoop("migrations"), StoreMigration.all());
     List<Leadership.Part> all = new ArrayList<>(connections.leaderParts(store));
     all.addAll(parts.leaderParts(connections::callDriver, connections.rpc::exec,
         new ImagesOnNodes(connections.images::list, connections.images::remove)));

@@ -31,7 +31,7 @@ public final class MigrationRecord {
 
   /** The record of a swarm that this program creates. */
   public static Extension ofNewSwarm() {
-    return with(EMPTY, StoreMigration.ALL);
+    return with(EMPTY, StoreMigration.all());
   }
 
   /**
@@ -43,7 +43,7 @@ public final class MigrationRecord {
       return backedUp;
     }
     return with(backedUp.toBuilder().clearAnnotations().build(),
-        StoreMigration.ALL.stream().filter(known -> backedUp.getAnnotations().containsLabels(known.name())).toList());
+        StoreMigration.all().stream().filter(known -> backedUp.getAnnotations().containsLabels(known.name())).toList());
   }
 
   private static Extension stored(StoreView view) {

@@ -9,8 +9,10 @@ import java.util.List;
 public interface StoreMigration {
 
   /** All migrations, in the order in which they run. Their releases must not decrease. */
-  List<StoreMigration> ALL = List.of(new KeysInCertificates(), new RestartCounts(), new NetworkEncryption(),
-      new LastGoodVersions(), new SlotHomes(), new BackupRuns());
+  static List<StoreMigration> all() {
+    return List.of(new KeysInCertificates(), new RestartCounts(), new NetworkEncryption(), new LastGoodVersions(),
+        new SlotHomes(), new BackupRuns());
+  }
 
   /** It is stored, so it must never change. */
   String name();

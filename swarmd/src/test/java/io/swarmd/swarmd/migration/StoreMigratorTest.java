@@ -100,14 +100,14 @@ class StoreMigratorTest {
   }
 
   private void assertDueMigrationsFinished() {
-    assertThat(StoreMigration.ALL).filteredOn(migration -> !SwarmRelease.of(store.view()).isBefore(migration.release()))
+    assertThat(StoreMigration.all()).filteredOn(migration -> !SwarmRelease.of(store.view()).isBefore(migration.release()))
         .isNotEmpty().allMatch(migration -> MigrationRecord.isFinished(store.view(), migration));
   }
 
   @Test
   void namesAreUniqueAndReleasesDoNotDecrease() {
-    assertThat(StoreMigration.ALL).map(StoreMigration::name).doesNotHaveDuplicates();
-    assertThat(StoreMigration.ALL).map(StoreMigration::release).isSorted().noneMatch(Release.CURRENT::isBefore);
+    assertThat(StoreMigration.all()).map(StoreMigration::name).doesNotHaveDuplicates();
+    assertThat(StoreMigration.all()).map(StoreMigration::release).isSorted().noneMatch(Release.CURRENT::isBefore);
   }
 
   @Test
@@ -115,7 +115,7 @@ class StoreMigratorTest {
     StoreView before = store.view();
     assertThat(lastGood(OldSwarm.SERVICE)).isEmpty();
 
-    migrate(StoreMigration.ALL);
+    migrate(StoreMigration.all());
 
     assertMigrated();
     assertThat(store.view().all(Table.SERVICE)).containsExactlyElementsOf(before.all(Table.SERVICE));
@@ -125,12 +125,12 @@ class StoreMigratorTest {
 
   @Test
   void aFinishedMigrationDoesNotRunAgain() {
-    migrate(StoreMigration.ALL);
+    migrate(StoreMigration.all());
     Task withoutCount = store.get(Table.TASK, OldSwarm.LAST_TASK).toBuilder().clearRestarts().build();
     store.commit(withoutCount);
     long version = store.view().version();
 
-    migrate(StoreMigration.ALL);
+    migrate(StoreMigration.all());
 
     assertThat(store.view().version()).isEqualTo(version);
   }
@@ -143,7 +143,7 @@ class StoreMigratorTest {
     store.commit(network.build(), unreadable);
     StoreView before = store.view();
 
-    migrate(StoreMigration.ALL);
+    migrate(StoreMigration.all());
 
     assertThat(store.view().all(Table.NETWORK)).containsExactlyElementsOf(before.all(Table.NETWORK));
     assertThat(store.view().all(Table.RESOURCE)).containsExactlyElementsOf(before.all(Table.RESOURCE));
@@ -163,11 +163,11 @@ class StoreMigratorTest {
           }
           return method.invoke(store.store(), arguments);
         });
-    CompletableFuture<Void> interrupted = migrator(crashing, StoreMigration.ALL).migrate();
+    CompletableFuture<Void> interrupted = migrator(crashing, StoreMigration.all()).migrate();
     environment.runFor(Duration.ofSeconds(1));
     assertThat(interrupted).isNotDone();
 
-    migrate(StoreMigration.ALL);
+    migrate(StoreMigration.all());
 
     assertMigrated();
   }
@@ -196,7 +196,7 @@ class StoreMigratorTest {
       store.commit(old.service("s" + number, padding + number).toArray(Message[]::new));
     }
 
-    migrate(StoreMigration.ALL);
+    migrate(StoreMigration.all());
 
     assertThat(store.view().all(Table.SERVICE)).hasSize(services + 1)
         .allSatisfy(service -> assertThat(lastGood(service.getId())).contains(1L));
@@ -235,7 +235,7 @@ class StoreMigratorTest {
   void migrationsOfTheNextReleaseStayRecordedExceptInARestore() {
     Sample ofNextRelease = Sample.creating("unknown", Release.PREVIOUS, 1);
     migrate(List.of(ofNextRelease));
-    migrate(StoreMigration.ALL.subList(0, 1));
+    migrate(StoreMigration.all().subList(0, 1));
     Extension record = store.get(Table.EXTENSION, MigrationRecord.ID);
 
     assertThat(record.getAnnotations().getLabelsMap()).containsOnlyKeys("unknown", "keys-in-certificates");

@@ -1,6 +1,5 @@
 package io.swarmd.backups.volume;
 
-import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.swarmd.api.v1.BackedUpImage;
@@ -30,8 +29,10 @@ import io.swarmd.store.stack.StoredStacks;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -121,7 +122,7 @@ final class ServicesRestore {
 
   private Supplier<StackManifest> manifest(BackupOperation restore, StoreView view) {
     RestoredServices services = restore.getServices();
-    Supplier<ByteString> stored = encrypted.orElseGet(() -> Suppliers.memoize(() -> read(services, view))::get);
+    Supplier<ByteString> stored = encrypted.orElseGet(() -> once(() -> read(services, view)));
     encrypted = Optional.of(stored);
     String source = services.getSourceStack();
     if (source.equals(restore.getStack())) {
@@ -131,6 +132,12 @@ final class ServicesRestore {
     return () -> new StackCopy(source, restore.getStack())
         .manifest(original(services, stored, view).orElseGet(() -> Manifests.ofCurrent(source, view)), copied,
             services.getIsOpen());
+  }
+
+  /** A failure is not remembered. */
+  private static Supplier<ByteString> once(Supplier<ByteString> reader) {
+    AtomicReference<ByteString> read = new AtomicReference<>();
+    return () -> read.updateAndGet(known -> Objects.requireNonNullElseGet(known, reader));
   }
 
   private ByteString read(RestoredServices services, StoreView view) {

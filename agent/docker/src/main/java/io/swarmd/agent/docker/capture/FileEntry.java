@@ -1,6 +1,7 @@
 package io.swarmd.agent.docker.capture;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -16,8 +17,10 @@ record FileEntry(String line) {
 
   private enum Field { TYPE, LINKS, MODE, USER, GROUP, SIZE, INODE, CHANGED, MODIFIED, PATH }
 
+  private static final List<Field> FIELDS = List.of(Field.values());
+
   /** The position of the path among the fields, counted from 1. */
-  static final int PATH_FIELD = Field.values().length;
+  static final int PATH_FIELD = FIELDS.size();
 
   /** For a private file that the original lacks, with the owner of its directory. */
   static FileEntry ofAddedFile(String path, long size, FileEntry directory) {
@@ -28,7 +31,7 @@ record FileEntry(String line) {
 
   private int start(Field field) {
     int at = 0;
-    for (int skipped = 0; skipped < field.ordinal(); skipped++) {
+    for (int skipped = 0; FIELDS.get(skipped) != field; skipped++) {
       at = line.indexOf(' ', at) + 1;
     }
     return at;

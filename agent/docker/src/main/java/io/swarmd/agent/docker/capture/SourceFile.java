@@ -1,6 +1,6 @@
 package io.swarmd.agent.docker.capture;
 
-import com.sun.nio.file.ExtendedOpenOption;
+import io.swarmd.agent.system.OpenFile;
 import io.swarmd.agent.system.SystemCalls;
 import io.swarmd.http.Closeables;
 import java.io.Closeable;
@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.Optional;
 
@@ -19,7 +18,7 @@ final class SourceFile implements Closeable {
   private final long device;
   private final long inode;
   private Optional<FileChannel> buffered = Optional.empty();
-  private Optional<FileChannel> direct = Optional.empty();
+  private Optional<OpenFile> direct = Optional.empty();
 
   /** Opens only the listed file. Its path may lead to a pipe, a device or a file of the host by now. */
   SourceFile(RawPath path, FileEntry listed) throws IOException {
@@ -58,9 +57,9 @@ final class SourceFile implements Closeable {
   }
 
   /** Reads what the disk has, in whole blocks. */
-  FileChannel directChannel() throws IOException {
+  OpenFile direct() throws IOException {
     if (direct.isEmpty()) {
-      direct = Optional.of(FileChannel.open(path(), StandardOpenOption.READ, ExtendedOpenOption.DIRECT));
+      direct = Optional.of(OpenFile.direct(path()));
     }
     return direct.get();
   }
@@ -68,7 +67,7 @@ final class SourceFile implements Closeable {
   @Override
   public void close() {
     buffered.ifPresent(Closeables::closeQuietly);
-    direct.ifPresent(Closeables::closeQuietly);
+    direct.ifPresent(OpenFile::close);
     SystemCalls.close(descriptor);
   }
 }

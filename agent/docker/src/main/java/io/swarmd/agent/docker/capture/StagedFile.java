@@ -43,6 +43,10 @@ final class StagedFile implements Closeable {
     }
   }
 
+  private interface Reader {
+    int read(ByteBuffer buffer, long offset) throws IOException;
+  }
+
   interface Written {
     void add(long bytes) throws IOException;
   }
@@ -70,9 +74,9 @@ final class StagedFile implements Closeable {
   /** Makes these blocks equal to those of the source, and returns the ones that were not. */
   RoaringBitmap update(SourceFile source, ChangeFinder.Changes changes, RoaringBitmap candidates) throws IOException {
     RoaringBitmap differing = new RoaringBitmap();
-    FileChannel channel = changes.isTraced() ? source.directChannel() : source.channel();
+    Reader reader = changes.isTraced() ? source.direct()::read : source.channel()::read;
     Blocks.forEachRun(RoaringBitmap.and(candidates, changes.data()), CHUNK_BLOCKS, (first, count) -> {
-      read(channel, pass.wanted().slice(0, count * Blocks.BYTES), first, changes.isTraced());
+      read(reader, pass.wanted().slice(0, count * Blocks.BYTES), first, changes.isTraced());
       writeDifferences(pass.wanted().slice(0, count * Blocks.BYTES), first, differing);
     });
     // A hole is never read: it may hold data for a moment, and be a hole again in the next pass.
@@ -96,7 +100,7 @@ final class StagedFile implements Closeable {
   }
 
   /** What lies beyond the end of the file reads as zeros. A direct read cannot continue within a block. */
-  private static void read(FileChannel file, ByteBuffer buffer, long firstBlock, boolean isDirect) throws IOException {
+  private static void read(Reader file, ByteBuffer buffer, long firstBlock, boolean isDirect) throws IOException {
     int length;
     do {
       length = file.read(buffer, firstBlock * Blocks.BYTES + buffer.position());
@@ -128,10 +132,10 @@ final class StagedFile implements Closeable {
       return ZEROS;
     }
     ByteBuffer present = pass.present();
-    read(basePath.isEmpty() ? staged() : base(), present.slice(0, count * Blocks.BYTES), first, false);
+    read(basePath.isEmpty() ? staged()::read : base()::read, present.slice(0, count * Blocks.BYTES), first, false);
     if (basePath.isPresent() && hasStaged) {
       Blocks.forEachRun(RoaringBitmap.and(blocks, RoaringBitmap.bitmapOfRange(first, first + count)), count, (start, length) ->
-          read(staged(), present.slice((int) (start - first) * Blocks.BYTES, length * Blocks.BYTES), start, false));
+          read(staged()::read, present.slice((int) (start - first) * Blocks.BYTES, length * Blocks.BYTES), start, false));
     }
     return present;
   }

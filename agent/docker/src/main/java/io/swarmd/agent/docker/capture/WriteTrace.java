@@ -90,7 +90,7 @@ final class WriteTrace implements Closeable {
   private List<Long> missed = List.of(0L, 0L);
   private boolean isClosed;
 
-  /** @param instance a new directory below {@code instances} in tracefs */
+  /** @param instance a new directory among the instances of tracefs */
   WriteTrace(Path instance, TracedDisk disk, Settings settings) throws IOException {
     this.instance = Files.createDirectory(instance);
     this.disk = disk;
