@@ -141,6 +141,7 @@ class KeptCopiesTest {
   }
 
   @Test
+  @Tag("soak")
   void fullDiskCostsIdleCopiesFirstAndThenTheBackup() throws IOException {
     try (LoopDisk disk = LoopDisk.create(root, "ext4", 128); KeptCopies small = new KeptCopies(disk.path())) {
       Trees.shell(root, "head -c 70M /dev/urandom | tee db/large > media/large");
