@@ -52,7 +52,9 @@ class UnfinishedUpgradeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"stack rollback shop", "stack restore shop", "service create -p 5000-5999:5000-5999 host",
+  @ValueSource(strings = {"stack rollback shop", "stack restore shop", "stack backup shop", "backup test shop",
+      "volume backup shop_db", "volume restore --undo shop_db", "volume cancel shop_db",
+          "service create -p 5000-5999:5000-5999 host",
       "service update shop_web --publish-add 5000-5999:5000-5999",
       "service update shop_web --label-add swarmd.host-ip=127.0.0.1:5000-5009:5000-5009"})
   void changedOperationsAreRefused(String command) {

@@ -12,6 +12,7 @@ import io.swarmd.model.backup.BackupPolicies;
 import io.swarmd.model.backup.RestoreTests;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
+import io.swarmd.swarmctl.command.CurrentManagers;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.InterruptNotice;
 import io.swarmd.swarmctl.command.Invocation;
@@ -162,6 +163,7 @@ public final class StackBackupCommands {
   private static List<String> await(Invocation in, Function<BackUpStackRequest, BackUpStackResponse> start,
       BiFunction<Invocation, String, List<String>> watch) {
     BackUpStackRequest request = BackUpStackRequest.newBuilder().setStack(stack(in)).setTarget(in.text(TARGET.name())).build();
+    CurrentManagers.query(in).requireFor("a backup or its test");
     BackUpStackResponse begun = start.apply(request);
     in.warn(begun.getWarningsList());
     try (InterruptNotice _ = new InterruptNotice(in, "No longer waiting: managers continue; see 'swarmctl volume ls'")) {

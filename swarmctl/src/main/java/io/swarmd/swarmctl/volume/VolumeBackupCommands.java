@@ -11,6 +11,7 @@ import io.swarmd.model.resource.Amounts;
 import io.swarmd.swarmctl.command.ArgumentRule;
 import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.CurrentManagers;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Output;
@@ -58,6 +59,7 @@ final class VolumeBackupCommands {
   static Command backup() {
     return Command.of("backup", "Back up a local volume now, and wait for completion", "<volume name>", ONE, List.of(TARGET),
         in -> {
+          CurrentManagers.query(in).requireFor("a backup");
           VolumeRun run = in.volumeBackups().backUpVolume(request(in).setTarget(in.text(TARGET.name())).build());
           VolumeRunWatch.failIfAny(VolumeRunWatch.awaitBackup(in, run.getId()));
         });
@@ -73,6 +75,7 @@ final class VolumeBackupCommands {
 
   static Command cancel() {
     return Command.of("cancel", "Cancel the backup or restore of a local volume", "<volume name>", ONE, List.of(), in -> {
+      CurrentManagers.query(in).requireFor("a cancellation");
       VolumeRun run = in.volumeBackups().cancelVolumeRun(request(in).build());
       VolumeRun ended = BackupOperations.part(VolumeRunWatch.awaitEnd(in, run.getId()), in.argument()).orElseThrow().getRun();
       String subject = "the " + VolumeBackup.kind(run) + " of volume " + in.argument();

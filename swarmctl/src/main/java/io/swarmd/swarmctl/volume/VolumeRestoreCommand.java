@@ -20,6 +20,7 @@ import io.swarmd.model.node.NodeName;
 import io.swarmd.model.resource.Amounts;
 import io.swarmd.swarmctl.command.Command;
 import io.swarmd.swarmctl.command.CommandException;
+import io.swarmd.swarmctl.command.CurrentManagers;
 import io.swarmd.swarmctl.command.Flag;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.UsageException;
@@ -120,6 +121,7 @@ final class VolumeRestoreCommand {
   }
 
   private static void restoreFiles(Invocation in, VolumeBackupRequest.Builder request, BackupSnapshot snapshot) {
+    CurrentManagers.query(in).requireFor("a restore");
     Optional<Node> node = in.given(NODE.name()) ? Optional.of(HomeCommands.node(in, in.text(NODE.name()))) : Optional.empty();
     node.map(Node::getId).ifPresent(request::setNodeId);
     Optional<LocalVolume> present = LocalVolumes.stored(in).stream().filter(volume -> volume.getName().equals(in.argument()))
@@ -175,6 +177,7 @@ final class VolumeRestoreCommand {
     Stream.of(AT, NODE, TARGET).filter(flag -> in.given(flag.name())).findFirst().ifPresent(flag -> {
       throw new UsageException(UNDO.name() + " cannot be combined with " + flag.name());
     });
+    CurrentManagers.query(in).requireFor("a restore");
     in.confirm(FORCE, "This stops the tasks of volume " + in.argument()
         + ", and puts back its files from " + (in.given(FROM.name()) ? in.text(FROM.name()) : "before the last restore")
         + ". The current files are kept for a day.", "nothing was changed");

@@ -234,12 +234,9 @@ class VolumeBackupsSoakTest {
     swarmctl("node", "pause", "m1").orFail();
     swarmctl("backup", "target", "add", "attic", "node:m1:" + kept.resolve("attic")).orFail();
     swarmctl("cluster", "backups", "--now").orFail();
-    List<String> deploy = new ArrayList<>(ReleasedBuild.program(Release.PREVIOUS.commit(), "swarmctl").command());
-    Collections.addAll(deploy, "--socket", machines.running().socket().toString());
-    Collections.addAll(deploy, filesDeploy("10m"));
-    Output.of(machines.running().machine().command(deploy), new byte[0], LONG).orFail();
+    releasedSwarmctl(filesDeploy("10m")).orFail();
     onFiles("echo saved > rows");
-    swarmctl("volume", "backup", "shop_files").orFail();
+    releasedSwarmctl("volume", "backup", "shop_files").orFail();
     String first = backups("shop_files").getFirst();
 
     for (Swarmd node : managerFirst ? machines.nodes() : machines.nodes().reversed()) {
@@ -259,8 +256,15 @@ class VolumeBackupsSoakTest {
     report(await().atMost(LONG).until(() -> swarmctl("volume", "restore", "-f", "shop_files"), Output::succeeded).text());
     assertThat(onFiles("cat rows")).isEqualTo("saved");
     container("shop_db");
-    assertThat(swarmctl("volume", "backup", "shop_files").orFail()).doesNotContain("Warning");
+    assertThat(releasedSwarmctl("volume", "backup", "shop_files").orFail()).doesNotContain("Warning");
     assertThat(awaitBackups("shop_files", 1)).as("the label keeps one").doesNotContain(first);
+  }
+
+  private Output releasedSwarmctl(String... words) throws Exception {
+    List<String> command = new ArrayList<>(ReleasedBuild.program(Release.PREVIOUS.commit(), "swarmctl").command());
+    Collections.addAll(command, "--socket", machines.running().socket().toString());
+    Collections.addAll(command, words);
+    return Output.of(machines.running().machine().command(command), new byte[0], LONG);
   }
 
   private void deployFiles(String maxDowntime) throws IOException {
