@@ -118,7 +118,7 @@ class DisasterRecoverySoakTest {
         .contains("volume shop_db-data is backed up", "image shop.test/postgres:15 is backed up");
     assertThat(type("swarmctl stack backup jobs")).contains("directory /srv/jobs/data is backed up");
     assertThat(type("swarmctl backup test shop")).containsPattern("shop_db-data, .*: started")
-        .containsPattern("shop_cache-data, .*: started").containsPattern("shop_static.*: files checked: without its networks");
+        .containsPattern("shop_cache-data, .*: started").containsPattern("shop_static.*: started");
   }
 
   @Test
