@@ -89,7 +89,7 @@ public final class SnapshotTags {
     return backup.getTagsList().contains(DATABASE);
   }
 
-  /** The upload before tasks stop is inconsistent. Under another host, neither older releases nor restic take it for a backup. */
+  /** The upload before tasks stop is inconsistent. Its own host keeps users of restic from taking it for a backup. */
   public static BackupSnapshot.Builder preUpload(VolumeStepCall call) {
     return BackupSnapshot.newBuilder().setHost(PRE_UPLOAD_HOST + DataSnapshots.host(call)).addTags(SWARM + call.getSwarmId());
   }

@@ -11,7 +11,6 @@ import io.swarmd.api.v1.FailedPage;
 import io.swarmd.backups.swarm.BackupKeepers;
 import io.swarmd.backups.volume.BackupNodes;
 import io.swarmd.backups.volume.Repositories;
-import io.swarmd.backups.volume.StackBackupsService;
 import io.swarmd.backups.volume.VolumeBackupsService;
 import io.swarmd.ca.service.NodeCertificateService;
 import io.swarmd.controlapi.ControlService;
@@ -228,12 +227,6 @@ public final class SimulatedManager {
     return running.map(now -> new VolumeBackupsService(
         new ManagerContext(now.process(), observer.storeOf("control-api", now.store()), members, Runnable::run),
         repositories, target -> new Restic(target, Restic.Directories.NONE)));
-  }
-
-  /** The API for stack backups, while the manager runs. */
-  public Optional<StackBackupsService> stackBackups() {
-    return running.map(now -> new StackBackupsService(
-        new ManagerContext(now.process(), observer.storeOf("control-api", now.store()), members, Runnable::run), repositories));
   }
 
   void recordHistory(SwarmHistory.Storage storage) {

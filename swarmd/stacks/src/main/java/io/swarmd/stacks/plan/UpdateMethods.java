@@ -151,7 +151,7 @@ final class UpdateMethods {
     });
   }
 
-  /** For a restore, in which all tasks start anew. What runs before it may be broken, so that is no reference. */
+  /** For a restore, which restarts all tasks. The current tasks may be broken, so they are not used as a baseline. */
   void verifyAll(List<GoodBaseline> known) {
     for (String name : services.keySet()) {
       if (Specs.isServer(services.get(name).getSpec()) && reasonNotVerified(name).isEmpty()) {
