@@ -6,7 +6,6 @@ import io.swarmd.api.Task;
 import io.swarmd.api.TaskState;
 import io.swarmd.api.Volume;
 import io.swarmd.api.v1.Team;
-import io.swarmd.model.data.ExternalStorage;
 import io.swarmd.model.data.Sticky;
 import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.node.NodeName;
@@ -200,9 +199,10 @@ public final class Scheduler implements ControlLoop {
 
   /** Whether the task may run, its slot is free and its team has room for it. If not, it is held back with the reason. */
   private boolean admit(Task task, Instant now) {
-    if (ExternalStorage.isUsedBy(task.getSpec()) && Drill.isDrill(current)) {
+    Optional<String> inDrill = Drill.obstacle(task, current);
+    if (inDrill.isPresent()) {
       forget(task.getId());
-      setError(task, TaskReason.other(Drill.refusal("mount external volumes, which the original may be using")), now);
+      setError(task, TaskReason.other(inDrill.get()), now);
       return false;
     }
     Optional<Predecessor> predecessor = Predecessor.of(task, current);

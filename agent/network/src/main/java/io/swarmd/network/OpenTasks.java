@@ -205,6 +205,9 @@ final class OpenTasks {
   /** Adds a task. The name service returns virtual IPs for it only once they work, a moment later. */
   private void add(OpenTask opened) {
     String id = opened.task().getId();
+    if (opened.task().getIsolated()) {
+      opened.namespace().filter(IsolationRules.of(opened.task()).replacing());
+    }
     open.put(id, opened);
     virtualIps.add(id, opened.namespace(), RequiredNetworks.overlayIds(opened.task()),
         Stack.of(opened.task().getServiceAnnotations()));

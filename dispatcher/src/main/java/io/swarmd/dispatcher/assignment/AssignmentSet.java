@@ -20,6 +20,7 @@ import io.swarmd.model.task.DockerSocketMount;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.backup.Drill;
 import io.swarmd.store.data.Homes;
 import io.swarmd.store.data.NewDirectories;
 import java.util.ArrayList;
@@ -58,7 +59,7 @@ final class AssignmentSet {
 
   /** Adds or updates a task; its dependencies are read from the view. */
   void put(Task stored, StoreView view) {
-    Task task = Homes.withClaims(TaskStates.withLoss(stored, TaskLoss.NOT_LOST), view);
+    Task task = Drill.withIsolation(Homes.withClaims(TaskStates.withLoss(stored, TaskLoss.NOT_LOST), view), view);
     if (!TaskContent.atLeast(task, TaskState.ASSIGNED)) {
       return;
     }

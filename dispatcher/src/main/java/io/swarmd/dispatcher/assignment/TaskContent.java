@@ -43,6 +43,7 @@ final class TaskContent {
         && one.hasJobIteration() == other.hasJobIteration() && one.getJobIteration().equals(other.getJobIteration())
         && one.getVolumesList().equals(other.getVolumesList())
         && one.getGaveWay() == other.getGaveWay()
+        && one.getIsolated() == other.getIsolated()
         && one.getWaitsForOthers() == other.getWaitsForOthers()
         && one.getEarlyFailures() == other.getEarlyFailures()
         && one.hasMove() == other.hasMove() && one.getMove().equals(other.getMove())

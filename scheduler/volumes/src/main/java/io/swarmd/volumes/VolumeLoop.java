@@ -13,6 +13,7 @@ import io.swarmd.api.v1.DriverAnswer;
 import io.swarmd.api.v1.DriverCall;
 import io.swarmd.csi.ControllerCalls;
 import io.swarmd.csi.DriverCapabilities.Controller;
+import io.swarmd.model.backup.DrillRules;
 import io.swarmd.model.volume.DriverName;
 import io.swarmd.store.Change;
 import io.swarmd.store.Index;
@@ -237,7 +238,7 @@ public final class VolumeLoop extends Reconciler<String> {
     if (Drill.isDrill(view)) {
       // Also the steps that need no call: with those, a task would mount the original's storage.
       fail(step, volume, progress,
-          Status.FAILED_PRECONDITION.withDescription(Drill.refusal("use cluster volumes")).asRuntimeException(), now);
+          Status.FAILED_PRECONDITION.withDescription(DrillRules.refusal("use cluster volumes")).asRuntimeException(), now);
       return;
     }
     String driver = driverOf(volume);

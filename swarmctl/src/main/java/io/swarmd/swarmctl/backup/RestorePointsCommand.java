@@ -49,6 +49,9 @@ public final class RestorePointsCommand {
     if (point.getMissingCount() > 0) {
       notes.add("lacks " + String.join(", ", point.getMissingList()));
     }
+    if (point.getDuringDeploy()) {
+      notes.add("created during an unfinished deploy");
+    }
     if (!point.getForeignSwarm().isEmpty()) {
       notes.add("from another swarm, " + point.getForeignSwarm());
     }

@@ -22,6 +22,7 @@ public final class ClusterRestore {
 
   private static final Flag DRILL =
       Flag.toggle("--drill", "the swarm may still run: leave its backups, disks, certificates, alerts and context alone");
+  private static final Flag OPEN = Flag.toggle("--open", "let the drill's tasks reach other systems, and run its schedules");
   private static final String DRILL_CONTEXT = "drill";
 
   private final Invocation in;
@@ -33,6 +34,9 @@ public final class ClusterRestore {
 
   /** Rejects bad input before anything connects. */
   private ClusterRestore(Invocation in) {
+    if (in.on(OPEN.name()) && !in.on(DRILL.name())) {
+      throw new UsageException("--open needs --drill: only a drill is isolated");
+    }
     this.in = in;
     keys = RecoveryKeys.read(in, in.arguments().getFirst());
     provision = new ProvisionCommands(in, in.arguments().subList(1, in.arguments().size()));
@@ -48,7 +52,7 @@ public final class ClusterRestore {
             throw new UsageException("name the file from 'cluster backup-keys' and the machines, such as swarm.keys root@new1");
           }
         }, List.of(AddressChoice.FLAG, BackupTime.FLAG, DRILL, ProvisionCommands.DRY_RUN, ProvisionCommands.FIRST_MANAGERS,
-            SwarmContext.NAME, ProvisionCommands.PACKAGE, RecoveryKeys.TARGET, ProvisionCommands.YES),
+            SwarmContext.NAME, OPEN, ProvisionCommands.PACKAGE, RecoveryKeys.TARGET, ProvisionCommands.YES),
         in -> new ClusterRestore(in).run());
   }
 
@@ -68,7 +72,7 @@ public final class ClusterRestore {
         return;
       }
       List<KnownSwarm.Member> members =
-          new Setup(machines, plan, new SwarmRestorer(machines, keys, founding, at), manager).apply();
+          new Setup(machines, plan, new SwarmRestorer(machines, keys, founding, in.on(OPEN.name()), at), manager).apply();
       String access = saveContext(plan, first, members, manager);
       recover(manager, members, () -> machines.shell(first).call("finish"), access);
     }
@@ -121,7 +125,7 @@ public final class ClusterRestore {
     try (InterruptNotice _ = new InterruptNotice(in, Problems.INTERRUPTED)) {
       withoutBackup = recovery.run();
       if (withoutBackup.isEmpty()) {
-        down = recovery.awaitServices(founding == Founding.DRILL ? recovery.usersOfExternalStorage() : List.of());
+        down = recovery.awaitServices(founding == Founding.DRILL ? recovery.heldInDrill(in.on(OPEN.name())) : List.of());
       }
     }
     finish.run();

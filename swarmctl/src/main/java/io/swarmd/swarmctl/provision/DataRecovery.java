@@ -1,14 +1,15 @@
 package io.swarmd.swarmctl.provision;
 
-import io.swarmd.api.ListServicesRequest;
+import io.swarmd.api.ListTasksRequest;
 import io.swarmd.api.RemoveNodeRequest;
-import io.swarmd.api.Service;
+import io.swarmd.api.Task;
 import io.swarmd.api.v1.LostNodesRequest;
 import io.swarmd.api.v1.ReplaceLostNodesResponse.Replacement;
 import io.swarmd.api.v1.RestoreLostDataResponse;
 import io.swarmd.api.v1.SetHomeRequest;
-import io.swarmd.model.data.ExternalStorage;
+import io.swarmd.model.backup.DrillRules;
 import io.swarmd.model.data.VolumeNames;
+import io.swarmd.model.task.TaskStates;
 import io.swarmd.swarmctl.command.CommandException;
 import io.swarmd.swarmctl.command.Invocation;
 import io.swarmd.swarmctl.command.Retry;
@@ -50,16 +51,20 @@ record DataRecovery(Invocation manager, LostNodesRequest request) {
     return begun.getWithoutBackupList();
   }
 
-  /** The names of the services that cannot start in a drill. */
-  List<String> usersOfExternalStorage() {
-    return manager.control().listServices(ListServicesRequest.getDefaultInstance()).getServicesList().stream()
-        .map(Service::getSpec).filter(spec -> ExternalStorage.isUsedBy(spec.getTask()))
-        .map(spec -> spec.getAnnotations().getName()).sorted().toList();
+  /** Prints and returns the names of the services that cannot start in a drill. */
+  List<String> heldInDrill(boolean isOpen) {
+    Map<String, String> reasons = new TreeMap<>();
+    for (Task task : manager.control().listTasks(ListTasksRequest.getDefaultInstance()).getTasksList()) {
+      if (TaskStates.wanted(task)) {
+        DrillRules.obstacle(task, !isOpen).ifPresent(why -> reasons.put(task.getServiceAnnotations().getName(), why));
+      }
+    }
+    reasons.forEach((name, why) -> manager.out().println("service " + name + " does not start: " + why));
+    return List.copyOf(reasons.keySet());
   }
 
   /** Returns the services that do not run steadily in time. Those without data may have failed until theirs was back. */
   Optional<String> awaitServices(List<String> leftOut) {
-    leftOut.forEach(name -> manager.out().println("service " + name + " does not start, as a drill mounts no external volumes"));
     manager.err().println("waiting for the services");
     Map<String, Long> desired = new HashMap<>();
     RunningServices.read(manager).byName().forEach((name, count) -> desired.put(name, count.desired()));

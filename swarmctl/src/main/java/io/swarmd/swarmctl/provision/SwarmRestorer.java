@@ -20,9 +20,11 @@ import java.util.Optional;
 /**
  * Starts the first manager from the swarm's backup in a target.
  *
+ * @param isOpen the tasks of a drill may reach other systems
  * @param at empty for the latest
  */
-record SwarmRestorer(Machines machines, RecoveryKeys keys, Founding founding, Optional<Instant> at) implements Setup.Founder {
+record SwarmRestorer(Machines machines, RecoveryKeys keys, Founding founding, boolean isOpen,
+    Optional<Instant> at) implements Setup.Founder {
 
   /** As in restore.sh. */
   private static final String FILE = "/var/cache/swarmctl-restore.backup";
@@ -39,8 +41,8 @@ record SwarmRestorer(Machines machines, RecoveryKeys keys, Founding founding, Op
     if (candidates.isEmpty()) {
       throw new CommandException(keys.repository() + " has no backup of a swarm" + at.map(time -> " up to " + time).orElse(""));
     }
-    String request = "{%s, \"SwarmdRestore\": {\"File\": \"%s\", \"Key\": \"%s\", \"Drill\": %s}}"
-        .formatted(addressFields, FILE, keys.restoreKey(), founding == Founding.DRILL);
+    String request = "{%s, \"SwarmdRestore\": {\"File\": \"%s\", \"Key\": \"%s\", \"Drill\": %s, \"Open\": %s}}"
+        .formatted(addressFields, FILE, keys.restoreKey(), founding == Founding.DRILL, isOpen);
     List<Replies> refusals = new ArrayList<>();
     // Swarms may share a target. The key opens the backups of only one.
     for (Backup backup : candidates) {

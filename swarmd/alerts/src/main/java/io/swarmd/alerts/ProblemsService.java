@@ -16,6 +16,7 @@ import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.leader.ManagerFeature;
 import io.swarmd.loop.Environment;
+import io.swarmd.model.backup.DrillRules;
 import io.swarmd.model.certificate.CertificateText;
 import io.swarmd.model.problem.Webhook;
 import io.swarmd.model.secret.InternalSecrets;
@@ -68,7 +69,7 @@ public final class ProblemsService extends ProblemsGrpc.ProblemsImplBase {
       WebhookSettings settings = checked(request.getSettings());
       return tx -> {
         if (Drill.isDrill(tx)) {
-          throw Refusal.failedPrecondition(Drill.refusal("send alerts"));
+          throw Refusal.failedPrecondition(DrillRules.refusal("send alerts"));
         }
         Records.put(tx, Table.SECRET, InternalSecrets.with(Webhook.SETTINGS, settings, tx.get(Table.SECRET, Webhook.SETTINGS)));
         return SetWebhookResponse.getDefaultInstance();

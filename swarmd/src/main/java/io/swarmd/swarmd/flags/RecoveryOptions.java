@@ -30,12 +30,15 @@ public final class RecoveryOptions {
       "Restore a copy that leaves the original's backups, disks, certificates and alerts alone")
   boolean isDrill;
 
+  @Option(names = "--restore-open", description = "Let the drill's tasks reach other systems, and run its schedules")
+  boolean isOpen;
+
   @Option(names = "--late-renewal", paramLabel = "DAYS", description =
       "Days after expiry during which this manager still renews a node's certificate; 0 to disable (default ${DEFAULT-VALUE})")
   public int lateRenewal = (int) NodeCertificateService.LATE_RENEWAL.toDays();
 
   /** @param key decrypts it; empty for the one that its manager has saved */
-  public record Backup(Path file, Optional<UnlockKey> key, boolean isDrill) {}
+  public record Backup(Path file, Optional<UnlockKey> key, boolean isDrill, boolean isOpen) {}
 
   public Optional<Path> backupFile() {
     return Optional.ofNullable(backup);
@@ -60,6 +63,9 @@ public final class RecoveryOptions {
     if (backup == null && isDrill) {
       throw new InvalidOption("--restore-drill without --restore: specify the backup to restore");
     }
+    if (isOpen && !isDrill) {
+      throw new InvalidOption("--restore-open without --restore-drill: only a drill is isolated");
+    }
     if (lateRenewal < 0) {
       throw new InvalidOption("--late-renewal: " + lateRenewal + " is not a valid number of days");
     }
@@ -71,7 +77,7 @@ public final class RecoveryOptions {
     try {
       return backup == null ? Optional.empty()
           : Optional.of(new Backup(backup, restoreKey.isEmpty() ? Optional.empty() : Optional.of(UnlockKey.parse(restoreKey)),
-              isDrill));
+              isDrill, isOpen));
     } catch (IdentityException malformed) {
       throw new InvalidOption("--restore-key: " + malformed.getMessage()
           + ": give the key that was given or printed when the backup was taken, SWMKEY-1-...");

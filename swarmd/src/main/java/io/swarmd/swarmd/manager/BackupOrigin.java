@@ -17,8 +17,9 @@ import java.util.Optional;
  *
  * @param key decrypts it
  * @param isDrill the swarm that made it may still run
+ * @param isOpen the drill's tasks may reach other systems
  */
-public record BackupOrigin(Path file, UnlockKey key, boolean isDrill) implements ImportedCluster {
+public record BackupOrigin(Path file, UnlockKey key, boolean isDrill, boolean isOpen) implements ImportedCluster {
 
   @Override
   public String flag() {
@@ -29,7 +30,7 @@ public record BackupOrigin(Path file, UnlockKey key, boolean isDrill) implements
   public BackupContents read() {
     try {
       BackupContents contents = BackupFile.read(file, key);
-      return isDrill ? new BackupContents(contents.manifest(), Drill.of(contents.objects())) : contents;
+      return isDrill ? new BackupContents(contents.manifest(), Drill.of(contents.objects(), isOpen)) : contents;
     } catch (BackupException unusable) {
       throw new InvalidOption(flag() + ": " + unusable.getMessage());
     }

@@ -4,6 +4,7 @@ import io.swarmd.identity.certificate.RootCertificates;
 import io.swarmd.identity.external.ExternalAuthorities;
 import io.swarmd.identity.external.ExternalAuthorityException;
 import io.swarmd.identity.external.SigningOrder;
+import io.swarmd.model.backup.DrillRules;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.backup.Drill;
 import java.util.List;
@@ -25,6 +26,7 @@ record GuardedAuthorities(ExternalAuthorities authorities, Supplier<StoreView> s
 
   private <T> CompletableFuture<T> unlessDrill(Supplier<CompletableFuture<T>> call) {
     return Drill.isDrill(state.get())
-        ? CompletableFuture.failedFuture(ExternalAuthorityException.lasting(Drill.refusal("call an external CA"))) : call.get();
+        ? CompletableFuture.failedFuture(ExternalAuthorityException.lasting(DrillRules.refusal("call an external CA")))
+            : call.get();
   }
 }

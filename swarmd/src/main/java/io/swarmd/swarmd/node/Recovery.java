@@ -46,7 +46,8 @@ final class Recovery {
   private static Optional<ImportedCluster> origin(Options options) {
     return options.takeOver.isRequested() ? Optional.of(TakeOver.of(options))
         : options.recovery.backup().map(backup -> new BackupOrigin(backup.file(),
-            backup.key().orElseGet(() -> SavedRestoreKey.of(backup.file(), options.unlockKey())), backup.isDrill()));
+            backup.key().orElseGet(() -> SavedRestoreKey.of(backup.file(), options.unlockKey())), backup.isDrill(),
+                backup.isOpen()));
   }
 
   /** Whether the directory is filled from a backup or a Docker Engine, which have their own checks of it. */

@@ -16,10 +16,11 @@ record DaemonArguments(List<String> common, List<String> first) {
 
   static final String FORCED = "--force-new-cluster";
   private static final String DRILL = "--restore-drill";
+  private static final String OPEN = "--restore-open";
   /** Flags that create a node in an empty directory, and are rejected once there is one. */
-  private static final Set<String> IMPORT_FLAGS = Set.of("--restore", "--restore-key", DRILL, "--take-over");
+  private static final Set<String> IMPORT_FLAGS = Set.of("--restore", "--restore-key", DRILL, OPEN, "--take-over");
   private static final Set<String> FIRST_NODE_FLAGS = Set.of("--join-addr", "--join-token", "--restore", "--restore-key",
-      DRILL, "--take-over", FORCED);
+      DRILL, OPEN, "--take-over", FORCED);
 
   static DaemonArguments of(List<String> arguments) {
     return without(FIRST_NODE_FLAGS, arguments);
@@ -45,7 +46,7 @@ record DaemonArguments(List<String> common, List<String> first) {
     List<String> first = new ArrayList<>();
     for (int at = 0; at < arguments.size(); at++) {
       String word = arguments.get(at);
-      boolean isOfFirst = flags.contains(word) && !word.equals(FORCED) && !word.equals(DRILL);
+      boolean isOfFirst = flags.contains(word) && !Set.of(FORCED, DRILL, OPEN).contains(word);
       List<String> kept = flags.contains(word.replaceAll("=.*", "")) ? first : common;
       kept.add(word);
       if (isOfFirst && at + 1 < arguments.size()) {

@@ -27,7 +27,7 @@ final class RequestFlags {
       flags.add("--force-new-cluster");
     }
     founding.restore().ifPresent(backup -> flags.addAll(List.of("--restore", backup.file(), "--restore-key", backup.key(),
-        "--restore-drill=" + backup.isDrill())));
+        "--restore-drill=" + backup.isDrill(), "--restore-open=" + backup.isOpen())));
     flags.addAll(availability(founding.availability()));
     return flags;
   }

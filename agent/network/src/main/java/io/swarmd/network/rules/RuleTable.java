@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /**
  * The wanted state of an nftables table.
  *
- * @param family {@code ip} or {@code ip6}
+ * @param family {@code ip}, {@code ip6} or {@code inet}
  * @param dispatches by name
  * @param chains by name
  */

@@ -139,8 +139,11 @@ public record SnapshotHistory(String volume, String swarmId, List<BackupSnapshot
     if (!trusted.isEmpty() && trusted.getLast().equals(selectable().getLast())) {
       lastTested.remove(Outcome.FAILED);
     }
+    List<BackupSnapshot> kept = new ArrayList<>(lastTested.values());
+    trusted.reversed().stream().findFirst().ifPresent(kept::add);
+    trusted.reversed().stream().filter(backup -> !SnapshotTags.isDuringDeploy(backup)).findFirst().ifPresent(kept::add);
     return policy.get().expired(lineage(WireTime.instant(call.getHomeCreated()))).stream()
-        .filter(backup -> !lastTested.containsValue(backup) && (trusted.isEmpty() || !backup.equals(trusted.getLast()))).toList();
+        .filter(backup -> !kept.contains(backup)).toList();
   }
 
   /** This swarm's backups with the identity of its newest one. */
@@ -187,6 +190,9 @@ public record SnapshotHistory(String volume, String swarmId, List<BackupSnapshot
       return Optional.of("the first tested backup of volume " + volume + " has failed its restore test");
     }
     BackupSnapshot newest = trusted().getLast();
+    if (SnapshotTags.isDuringDeploy(newest)) {
+      return Optional.of("the last backup of volume " + volume + " was created during an unfinished deploy");
+    }
     if (!isOwn(newest) && isShared() && !backups().stream().allMatch(each -> SnapshotTags.swarm(each).isEmpty())) {
       return Optional.of("the last backup of volume " + volume + " may be from another swarm");
     }

@@ -8,6 +8,7 @@ import io.swarmd.api.v1.VolumeStamp;
 import io.swarmd.api.v1.VolumeStepCall;
 import io.swarmd.model.time.WireTime;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -26,6 +27,7 @@ public final class SnapshotTags {
   private static final String SIZE = "size=";
   private static final String REVISION = "revision=";
   private static final String DIGEST = "services=";
+  private static final String DURING_DEPLOY = "during-deploy";
   private static final String CONTENT = "content=";
   static final String TEST = "test=";
   static final String DATABASE = "database";
@@ -47,7 +49,16 @@ public final class SnapshotTags {
   }
 
   public static List<String> revisionTags(CapturedRevision revision) {
-    return List.of(REVISION + revision.getNumber(), DIGEST + revision.getDigest());
+    List<String> tags = new ArrayList<>(List.of(REVISION + revision.getNumber(), DIGEST + revision.getDigest()));
+    if (revision.getDuringDeploy()) {
+      tags.add(DURING_DEPLOY);
+    }
+    return tags;
+  }
+
+  /** Whether its data may be half converted, or of another version than its services. */
+  public static boolean isDuringDeploy(BackupSnapshot snapshot) {
+    return snapshot.getTagsList().contains(DURING_DEPLOY);
   }
 
   /** 0 if it is unknown. */

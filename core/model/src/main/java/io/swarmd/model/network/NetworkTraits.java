@@ -68,9 +68,12 @@ public final class NetworkTraits {
   /** The subnets in which none of these addresses is. They are reached directly, without a router, like the own subnet. */
   public static List<Subnet> otherSubnets(Network network, Collection<String> addresses) {
     List<IpAddress> own = addresses.stream().flatMap(written -> Subnet.parseAddress(written).stream()).toList();
-    return network.getIpam().getConfigsList().stream().flatMap(config -> Subnet.parse(config.getSubnet()).stream())
-        .filter(subnet -> own.stream().anyMatch(address -> address.isIpv4() == subnet.isIpv4())
-            && own.stream().noneMatch(subnet::contains)).toList();
+    return subnets(network).stream().filter(subnet -> own.stream().anyMatch(address -> address.isIpv4() == subnet.isIpv4())
+        && own.stream().noneMatch(subnet::contains)).toList();
+  }
+
+  public static List<Subnet> subnets(Network network) {
+    return network.getIpam().getConfigsList().stream().flatMap(config -> Subnet.parse(config.getSubnet()).stream()).toList();
   }
 
   /** Whether traffic between nodes must be encrypted. The option counts whatever its value is. */

@@ -3,14 +3,18 @@ package io.swarmd.store.backup;
 import io.swarmd.api.Extension;
 import io.swarmd.api.Node;
 import io.swarmd.api.Secret;
+import io.swarmd.api.Task;
 import io.swarmd.model.access.RenewedLogins;
+import io.swarmd.model.backup.DrillRules;
 import io.swarmd.model.backup.RestoredRecords;
 import io.swarmd.model.feature.InternalRecord;
 import io.swarmd.model.problem.Webhook;
+import io.swarmd.model.route.RouteProxy;
 import io.swarmd.store.ReplicatedLog.Stored;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +27,8 @@ public final class Drill {
   public static final Extension RECORD =
       Extension.newBuilder().setId(InternalRecord.DRILL_ID).setDescription("This swarm is a restore drill").build();
 
+  private static final String OPEN_LABEL = "open";
+
   private Drill() {}
 
   /** A control loop that asks must look up {@link Table#EXTENSION}. The answer never changes. */
@@ -30,15 +36,30 @@ public final class Drill {
     return view.unfiltered().get(Table.EXTENSION, RECORD.getId()).isPresent();
   }
 
-  /** @param action such as "call CSI controllers" */
-  public static String refusal(String action) {
-    return "this swarm is a restore drill, and does not " + action;
+  /** Whether it is a drill whose tasks reach only each other, and whose schedules do not run. */
+  public static boolean isIsolated(StoreView view) {
+    return view.unfiltered().get(Table.EXTENSION, RECORD.getId())
+        .filter(record -> !record.getAnnotations().containsLabels(OPEN_LABEL)).isPresent();
+  }
+
+  /** The task as its node gets it. */
+  public static Task withIsolation(Task task, StoreView view) {
+    return isIsolated(view) && !RouteProxy.is(task) ? task.toBuilder().setIsolated(true).build() : task;
+  }
+
+  /** Why the task must not start in this swarm. */
+  public static Optional<String> obstacle(Task task, StoreView view) {
+    return isDrill(view) ? DrillRules.obstacle(task, isIsolated(view)) : Optional.empty();
   }
 
   /** The objects with which a drill starts. */
-  public static List<Stored> of(List<Stored> backedUp) {
+  public static List<Stored> of(List<Stored> backedUp, boolean isOpen) {
+    Extension.Builder record = RECORD.toBuilder();
+    if (isOpen) {
+      record.getAnnotationsBuilder().putLabels(OPEN_LABEL, "true");
+    }
     Stream<Stored> kept = backedUp.stream().filter(Drill::isKept).map(Drill::adjusted);
-    return Stream.concat(kept, Stream.of(new Stored(Table.EXTENSION, RECORD))).toList();
+    return Stream.concat(kept, Stream.of(new Stored(Table.EXTENSION, record.build()))).toList();
   }
 
   private static boolean isKept(Stored stored) {

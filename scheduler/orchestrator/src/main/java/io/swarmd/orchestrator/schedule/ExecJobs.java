@@ -29,6 +29,7 @@ import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
 import io.swarmd.store.access.Teams;
+import io.swarmd.store.backup.Drill;
 import io.swarmd.store.control.AsyncCall;
 import io.swarmd.store.control.CallPolicy;
 import io.swarmd.store.control.CallResult;
@@ -113,8 +114,10 @@ public final class ExecJobs extends Reconciler<String> {
     Optional<Resource> stored = view.get(Table.RESOURCE, ExecRuns.resourceId(serviceId));
     List<ScheduledCommand> before = stored.map(ExecRuns::read).orElse(List.of());
     List<ScheduledCommand> after = new ArrayList<>();
-    view.get(Table.SERVICE, serviceId).ifPresent(service -> ExecJob.of(service.getSpec()).forEach(job ->
-        after.add(planned(service, job, withResult(serviceId, ExecRuns.of(job.name(), stored)), view, now))));
+    if (!Drill.isIsolated(view)) {
+      view.get(Table.SERVICE, serviceId).ifPresent(service -> ExecJob.of(service.getSpec()).forEach(job ->
+          after.add(planned(service, job, withResult(serviceId, ExecRuns.of(job.name(), stored)), view, now))));
+    }
     if (after.isEmpty()) {
       ended.remove(serviceId);
       stored.ifPresent(old -> write(serviceId, new Unit(serviceId, Records.deleting(view, Table.RESOURCE, old.getId()))));

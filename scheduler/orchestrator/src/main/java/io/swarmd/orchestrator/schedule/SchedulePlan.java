@@ -4,6 +4,7 @@ import io.swarmd.api.Service;
 import io.swarmd.api.UpdateStatus;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.ScheduledRuns;
+import io.swarmd.model.backup.DrillRules;
 import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.schedule.PlannedTimes;
 import io.swarmd.model.schedule.Schedule;
@@ -57,6 +58,12 @@ record SchedulePlan(Service service, Optional<Instant> next) {
           : service.toBuilder().setScheduledRuns(left).clearUpdateStatus().build(), Optional.empty());
     }
     return scheduled(service, schedule.get(), last, now);
+  }
+
+  /** Also ends a run that the backup has caught in progress. */
+  static SchedulePlan inDrill(Service service) {
+    Service idle = service.toBuilder().setScheduledRuns(ScheduledRuns.getDefaultInstance()).build();
+    return new SchedulePlan(withStatus(idle, DrillRules.refusal("run schedules")), Optional.empty());
   }
 
   private static SchedulePlan scheduled(Service service, Schedule schedule, LastRun last, Instant now) {

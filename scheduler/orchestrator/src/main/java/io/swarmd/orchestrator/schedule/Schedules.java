@@ -17,6 +17,7 @@ import io.swarmd.store.Interest;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.Unit;
+import io.swarmd.store.backup.Drill;
 import io.swarmd.store.control.Reconciler;
 import java.time.Instant;
 import java.util.List;
@@ -37,7 +38,7 @@ public final class Schedules extends Reconciler<String> {
 
   @Override
   public Interest interest() {
-    return Interest.in(Table.SERVICE, Table.NODE).lookingUp(Table.TASK);
+    return Interest.in(Table.SERVICE, Table.NODE).lookingUp(Table.TASK, Table.EXTENSION);
   }
 
   @Override
@@ -67,7 +68,8 @@ public final class Schedules extends Reconciler<String> {
   @Override
   protected void reconcile(String serviceId, StoreView view, Instant now) {
     view.get(Table.SERVICE, serviceId).ifPresent(service -> {
-      SchedulePlan plan = SchedulePlan.of(service, lastRun(service, view), cronjob.isRunning(), now);
+      SchedulePlan plan = Drill.isIsolated(view) && Schedule.isSet(service.getSpec().getAnnotations())
+          ? SchedulePlan.inDrill(service) : SchedulePlan.of(service, lastRun(service, view), cronjob.isRunning(), now);
       if (!plan.service().equals(service)) {
         write(serviceId, Unit.of(serviceId, new Unit.Update<>(Table.SERVICE, plan.service())));
       }

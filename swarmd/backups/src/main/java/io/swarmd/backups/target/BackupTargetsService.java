@@ -18,6 +18,7 @@ import io.swarmd.controlapi.call.Calls;
 import io.swarmd.controlapi.call.ManagerContext;
 import io.swarmd.controlapi.call.Refusal;
 import io.swarmd.model.access.Rights;
+import io.swarmd.model.backup.DrillRules;
 import io.swarmd.model.backup.SwarmBackupRecord;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.node.NetworkCarrier;
@@ -175,7 +176,7 @@ public final class BackupTargetsService extends BackupTargetsGrpc.BackupTargetsI
     String name = target.getName();
     if (Drill.isDrill(view) && !target.getReadOnly()) {
       // It has the original's id, and so would take that swarm's backups for its own, and prune them.
-      throw Refusal.failedPrecondition(Drill.refusal("write to backup targets") + ": add --read-only");
+      throw Refusal.failedPrecondition(DrillRules.refusal("write to backup targets") + ": add --read-only");
     }
     if (view.get(Table.SECRET, TargetSecrets.id(name)).isPresent()) {
       throw Refusal.alreadyExists("backup target " + name + " exists");

@@ -2,6 +2,7 @@ package io.swarmd.backups.volume;
 
 import io.swarmd.api.v1.BackupReview;
 import io.swarmd.api.v1.BackupSnapshot;
+import io.swarmd.api.v1.CapturedRevision;
 import io.swarmd.api.v1.OperationPart;
 import io.swarmd.api.v1.OperationPartOrBuilder;
 import io.swarmd.api.v1.StackRevision;
@@ -104,11 +105,11 @@ record BackupSteps(Operation operation) implements Steps {
     if (!stack().isEmpty()) {
       long number = StoredStacks.history(view(), stack()).flatMap(history -> StackRecord.runningAt(history, Instant.MAX))
           .map(StackRevision::getNumber).orElse(0L);
-      operation.data().setRevision(key().identify(Manifests.ofCurrent(stack(), view())).setNumber(number));
+      operation.data().setRevision(
+          key().identify(Manifests.ofCurrent(stack(), view())).setNumber(number).setDuringDeploy(isBeingDeployed()));
     }
-    if (isBeingDeployed()) {
-      operation.data().clearWarnings()
-          .addWarnings("a deploy has not finished, so the backup may have the services of two versions");
+    if (operation.data().getRevision().getDuringDeploy()) {
+      operation.data().addWarnings("a deploy has not finished, so a restore uses this backup only with --at");
     }
     operation.enter(Step.CAPTURE, part -> !BackupLabels.isDump(plan(part)));
   }
@@ -119,7 +120,7 @@ record BackupSteps(Operation operation) implements Steps {
 
   /** A deploy never waits for a backup. The capture is repeated after it instead, so that data and services are of one time. */
   boolean isOvertaken() {
-    if (operation.step() != Step.CAPTURE || operation.isCancelled() || isDeployOverdue()
+    if (operation.step() != Step.CAPTURE || operation.isCancelled() || operation.data().getRevision().getDuringDeploy()
         || StoredStacks.services(view(), stack()).isEmpty()) {
       return false;
     }
@@ -195,7 +196,8 @@ record BackupSteps(Operation operation) implements Steps {
       VolumeClaim claim = BackedUpVolumes.claim(part.getName(), view());
       return List.of(part.getName(), part.getVersion(), plan(part).getTarget(), claim.getIdentity(), claim.getGeneration());
     }).toList();
-    String text = List.of(operation.data().getRevision().getChecksum(), parts, List.copyOf(siblings)).toString();
+    CapturedRevision revision = operation.data().getRevision();
+    String text = List.of(revision.getChecksum(), revision.getDuringDeploy(), parts, List.copyOf(siblings)).toString();
     return Optional.of(Sha256.hex(text).substring(0, FINGERPRINT_LENGTH));
   }
 

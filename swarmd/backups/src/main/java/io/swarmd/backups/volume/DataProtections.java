@@ -39,6 +39,9 @@ final class DataProtections {
     BackedUpVolumes.state(data.name(), view).filter(VolumeBackupState::hasTested)
         .map(state -> isOwner ? state : VolumeBackup.forViewers(state)).ifPresent(state -> row.setTested(state.getTested()));
     Optional<VolumeBackupPlan> plan = BackedUpVolumes.plan(data.name(), view);
+    if (plan.isEmpty() && data.uses().isEmpty()) {
+      return row.setNote("no service uses it, and its backups are kept").build();
+    }
     if (plan.isEmpty()) {
       return row.setNote(data.omission().orElse("backups are off")).build();
     }

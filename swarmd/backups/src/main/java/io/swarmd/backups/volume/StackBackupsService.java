@@ -45,6 +45,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The calls for the backups, tests and restores of whole stacks, on the leader. Members have their stacks. */
 public final class StackBackupsService extends StackBackupsGrpc.StackBackupsImplBase {
@@ -140,7 +141,8 @@ public final class StackBackupsService extends StackBackupsGrpc.StackBackupsImpl
   }
 
   private ListStackDataResponse list(String stack, Rights rights, StoreView view) {
-    return ListStackDataResponse.newBuilder().addAllData(StackData.ofStack(stack, view).stream()
+    Stream<StackData> unused = stack.isEmpty() ? StackData.unusedWithBackups(view) : Stream.empty();
+    return ListStackDataResponse.newBuilder().addAllData(Stream.concat(StackData.ofStack(stack, view).stream(), unused)
         .filter(data -> rights.seesAll() || rights.owns(VolumeNames.owner(data.name())))
         .sorted(Comparator.comparing(StackData::stack))
         .map(data -> DataProtections.of(data, rights.owns(VolumeNames.owner(data.name())), environment.now())).toList())

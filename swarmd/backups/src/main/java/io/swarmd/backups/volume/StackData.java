@@ -5,15 +5,19 @@ import io.swarmd.api.Service;
 import io.swarmd.api.ServiceSpec;
 import io.swarmd.api.v1.BackupPolicy;
 import io.swarmd.api.v1.VolumeBackupPlan;
+import io.swarmd.api.v1.VolumeBackupState;
 import io.swarmd.backups.target.Targets;
 import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.BackupPolicies;
+import io.swarmd.model.backup.VolumeBackup;
 import io.swarmd.model.data.Home;
 import io.swarmd.model.data.HostPaths;
 import io.swarmd.model.data.VolumeNames;
 import io.swarmd.model.data.VolumeWriter;
+import io.swarmd.model.feature.InternalRecord;
 import io.swarmd.model.oneoff.OneOff;
 import io.swarmd.model.service.Stack;
+import io.swarmd.store.Index;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.data.Homes;
@@ -54,6 +58,14 @@ record StackData(String name, List<Use> uses, StoreView view) {
     return (stack.isEmpty() ? view.all(Table.SERVICE) : StoredStacks.services(view, stack)).stream()
         .flatMap(service -> Homes.namesOf(service, view).stream()).distinct().sorted().map(name -> of(name, view))
         .filter(data -> data.isData() && (stack.isEmpty() || data.stack().equals(stack))).toList();
+  }
+
+  /** What removed services have left. */
+  static Stream<StackData> unusedWithBackups(StoreView view) {
+    return view.find(Index.RESOURCE_BY_KIND, Index.kindKey(VolumeBackup.KIND)).stream()
+        .filter(resource -> !InternalRecord.isUnreadable(resource)).flatMap(resource -> VolumeBackup.of(resource).stream())
+        .filter(VolumeBackupState::hasSaved).map(VolumeBackupState::getVolume).sorted().map(name -> of(name, view))
+        .filter(data -> data.uses.isEmpty());
   }
 
   /** Of several stacks, the first that writes to it. Empty outside of stacks. */

@@ -181,7 +181,7 @@ record StackRestore(RestoreStackRequest request, DataRights rights, RestoredServ
       BackupSnapshot last = point.last().backup();
       RestorePoint.Builder row = response.addPointsBuilder().setTime(last.getTime()).setRevision(SnapshotTags.revision(last))
           .addAllTargets(point.data().values().stream().map(RestorePoints.Located::target).distinct().toList())
-          .addAllData(point.data().keySet()).addAllMissing(point.missing())
+          .addAllData(point.data().keySet()).addAllMissing(point.missing()).setDuringDeploy(SnapshotTags.isDuringDeploy(last))
           .setForeignSwarm(SnapshotTags.isForeign(last, BackedUpVolumes.swarmId(view)) ? SnapshotTags.swarm(last) : "");
       if (backups.stream().allMatch(BackupSnapshot::hasSize)) {
         row.setSize(backups.stream().mapToLong(BackupSnapshot::getSize).sum());

@@ -62,8 +62,9 @@ public interface NodeLife {
    *
    * @param file on this machine
    * @param isDrill the original cluster may still run
+   * @param isOpen the drill's tasks may reach other systems
    */
-  record Restore(String file, String key, boolean isDrill) {}
+  record Restore(String file, String key, boolean isDrill, boolean isOpen) {}
 
   /**
    * Which cluster to join, and how.
@@ -139,7 +140,9 @@ public interface NodeLife {
     return false;
   }
 
-  /** Returns the cluster's login for the registry of an image, as the header X-Registry-Auth has it. It is for the Engine alone. */
+  /**
+   * Returns the cluster's login for the registry of an image, as the header X-Registry-Auth has it. It is for the Engine alone.
+   */
   default Optional<String> registryLogin(String image) {
     return Optional.empty();
   }

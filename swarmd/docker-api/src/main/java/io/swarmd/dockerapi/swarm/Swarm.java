@@ -121,7 +121,7 @@ public final class Swarm {
     ClusterSpec asked = spec(call, ClusterSpec.getDefaultInstance(), json);
     boolean autolock = on(body, "AutoLockManagers") || asked.getEncryptionConfig().getAutoLockManagers();
     Optional<NodeLife.Restore> restore = Member.find(body, "SwarmdRestore")
-        .map(backup -> new NodeLife.Restore(text(backup, "File"), text(backup, "Key"), on(backup, "Drill")));
+        .map(backup -> new NodeLife.Restore(text(backup, "File"), text(backup, "Key"), on(backup, "Drill"), on(backup, "Open")));
     String id = node.found(new NodeLife.Founding(text(body, "ListenAddr"), text(body, "AdvertiseAddr"),
         availability(body), autolock, on(body, "ForceNewCluster"), texts(body, "DefaultAddrPool"),
         number(body, "SubnetSize"), port, text(body, "DataPathAddr"), restore));

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarmd.api.ContainerSpec;
 import io.swarmd.api.v1.BackupTarget;
+import io.swarmd.api.v1.LostNodesRequest;
+import io.swarmd.api.v1.RestoreLostDataResponse;
 import io.swarmd.api.v1.RestoreStackRequest;
 import io.swarmd.api.v1.RestoreStackResponse;
 import io.swarmd.api.v1.RestoreTestResult.Outcome;
@@ -20,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
@@ -229,10 +232,7 @@ class RestorePointsTest extends AdvisedSwarm {
   void nextLeaderFinishesTheRestore(Step step) throws IOException {
     upgrade();
     startRestore();
-    for (int waited = 0; VolumeRuns.of(POSTS, store().view()).stream().noneMatch(run -> run.getStep() == step); waited++) {
-      assertThat(waited).isLessThan(60_000);
-      environment.runFor(Duration.ofMillis(1));
-    }
+    awaitStep(step);
 
     SimulatedManager lost = cluster.leader().orElseThrow();
     cluster.crash(lost);
@@ -254,5 +254,75 @@ class RestorePointsTest extends AdvisedSwarm {
     swarmctl(awaitAdvice(NextStep.UNDO_RESTORE, "blog").replaceFirst(".*swarmctl ", "") + " --force");
 
     assertThat(running("blog")).isEqualTo("2, second password, 2");
+  }
+
+  @Test
+  void backupDuringADeployThatHangsIsNotTheDefault() throws IOException {
+    Instant before = environment.now();
+    swarmctl("service update --detach --replicas 2 blog_worker");
+    advance(20);
+    swarmctl("service update --detach --force --update-delay 1h --update-parallelism 1 blog_worker");
+    write(2 * ROWS);
+
+    assertThat(swarmctl("stack backup blog")).contains("a deploy has not finished");
+
+    assertThat(swarmctl("stack backups blog")).containsOnlyOnce("created during an unfinished deploy");
+    assertThatThrownBy(() -> swarmctl("stack restore --force blog")).hasMessageContaining("during an unfinished deploy");
+    swarmctl("stack restore --force --at " + before + " blog");
+    assertThat(running("blog")).isEqualTo("1, first password, 1");
+    swarmctl("stack backup blog");
+    swarmctl("stack restore --force blog");
+  }
+
+  @Test
+  void rejectedServiceLeavesDataAndSecretAsTheyWere() throws IOException {
+    swarmctl("service update --detach --publish-add 8080:80 blog_worker");
+    advance(30);
+    swarmctl("stack backup blog");
+    upgrade();
+    advance(90);
+    startRestore();
+    awaitStep(Step.SWAP);
+    swarmctl("service create --name squatter --image registry.example/app:1 --publish 8080:80");
+    advance(180);
+
+    assertThat(running("blog")).isEqualTo("2, second password, 2");
+    swarmctl("service update --detach --force blog_app");
+    advance(60);
+    assertThat(running("blog")).isEqualTo("2, second password, 2");
+    swarmctl("service rm squatter");
+    swarmctl("stack restore --force blog");
+  }
+
+  @Test
+  void lostNodeReturnsWithTheServicesOfItsBackup() throws IOException {
+    upgrade();
+    swarmctl("service update --detach --constraint-rm node.hostname==w1 blog_app");
+    advance(90);
+    swarmctl("stack backup blog");
+    swarmctl("service update --detach --image registry.example/blog:3 blog_app");
+    swarmctl("volume backup " + VOLUME);
+    advance(60);
+    cluster.crash(node("w1"), true);
+    advance(60);
+    LostNodesRequest request = LostNodesRequest.newBuilder().addNodeIds("manager-2").setTarget("offsite").build();
+
+    RestoreLostDataResponse begun = call(done -> stackBackups().restoreLostData(request, done));
+    advance(120);
+
+    assertThat(begun.getProblemsList()).isEmpty();
+    assertThat(begun.getWarningsList()).singleElement().asString().contains("stack blog was changed after its backup");
+    assertThat(liveTasks("blog_app")).singleElement().satisfies(task -> {
+      assertThat(task.getNodeId()).isEqualTo("manager-2");
+      assertThat(task.getSpec().getContainer().getImage()).endsWith("blog:2");
+    });
+    swarmctl("node rm w1");
+  }
+
+  private void awaitStep(Step step) {
+    for (int waited = 0; VolumeRuns.of(POSTS, store().view()).stream().noneMatch(run -> run.getStep() == step); waited++) {
+      assertThat(waited).isLessThan(60_000);
+      environment.runFor(Duration.ofMillis(1));
+    }
   }
 }

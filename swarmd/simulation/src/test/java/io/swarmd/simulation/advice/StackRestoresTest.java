@@ -8,6 +8,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.v1.BackupSnapshot;
 import io.swarmd.api.v1.BackupTarget;
 import io.swarmd.api.v1.DataRestore;
+import io.swarmd.api.v1.Download;
 import io.swarmd.api.v1.LostNodesRequest;
 import io.swarmd.api.v1.ObjectStatus;
 import io.swarmd.api.v1.Problem;
@@ -16,6 +17,7 @@ import io.swarmd.api.v1.RestoreLostDataResponse;
 import io.swarmd.api.v1.RestoreTestResult.Outcome;
 import io.swarmd.api.v1.VolumeRun.Step;
 import io.swarmd.api.v1.VolumeStepCall;
+import io.swarmd.model.backup.BackupLabels;
 import io.swarmd.model.backup.ImageBackupRecord;
 import io.swarmd.model.backup.SnapshotTags;
 import io.swarmd.model.backup.TargetSecrets;
@@ -278,5 +280,72 @@ class StackRestoresTest extends AdvisedSwarm {
     assertThat(backups.snapshots(TARGET)).anyMatch(snapshot -> ImageBackupRecord.isHost(snapshot.getHost()));
     advance(2 * DAY);
     assertThat(backups.snapshots(TARGET)).noneMatch(snapshot -> ImageBackupRecord.isHost(snapshot.getHost()));
+  }
+
+  @Test
+  void laterBackupsOfOneVolumeHideNoOtherData() {
+    swarmctl("volume backup " + VOLUME);
+    node("w1").machine().data().put(VOLUME, 2 * ROWS);
+    swarmctl("volume backup " + VOLUME);
+    swarmctl("service rm db web");
+    advance(20);
+
+    assertThat(swarmctl("backup ls")).contains(VOLUME, MEDIA);
+    assertThat(swarmctl("stack restore --force shop")).contains("shop_data on w1 is restored", "shop_media on w1 is restored");
+  }
+
+  @Test
+  void stackThatIsRemovedDuringItsBackupIsSaved() {
+    node("w1").machine().data().put(VOLUME, 2 * ROWS);
+    backups.onSuccess(call -> {
+      if (call.getRun().getStep() == Step.CAPTURE) {
+        store().view().all(Table.SERVICE).forEach(service -> delete(Table.SERVICE, service.getId()));
+      }
+    });
+
+    assertThat(swarmctl("stack backup shop")).contains("volume shop_data is backed up", "volume shop_media is backed up");
+
+    swarmctl("stack restore --force shop");
+  }
+
+  @Test
+  void failedUploadEndsTheWholeRunAtOnce() {
+    int uploads = steps(Step.SAVE).size();
+    backups.errors().put(Step.SAVE, "target offsite did not respond for 120 s");
+
+    assertThatThrownBy(() -> swarmctl("stack backup shop")).hasMessageContaining("volume shop_data, volume shop_media: ");
+
+    assertThat(steps(Step.SAVE)).hasSize(uploads + 1);
+    backups.errors().clear();
+    swarmctl("stack backup shop");
+    advance(HOUR);
+    assertThat(steps(Step.TIDY).getLast().getHasLeftovers()).as("it prunes what the failed run has left").isTrue();
+  }
+
+  private void createWithDirectory(String service, String stack, String node, String directory, String flags) {
+    node(node).machine().data().put(directory, ROWS);
+    create(service, "--label " + Stack.LABEL + "=" + stack + " --constraint node.hostname==" + node
+        + " --mount type=bind,source=" + directory + ",target=/files" + flags);
+  }
+
+  @Test
+  void twoStacksAreNotRestoredIntoOneDirectory() {
+    createWithDirectory("first", "a", "manager-1", "/srv/data", "");
+    createWithDirectory("second", "b", "manager-2", "/srv/data", "");
+    swarmctl("stack backup a");
+
+    assertThatThrownBy(() -> swarmctl("stack restore --force --node manager-2 a")).hasMessageContaining("has directory");
+  }
+
+  @Test
+  void directoryWithinALiveOneGetsItsOwnBackup() {
+    createWithDirectory("site", "a", "w1", "/srv/shop", " --label " + BackupLabels.LIVE_MOUNTS + "=/files");
+    createWithDirectory("pg", "a", "w1", "/srv/shop/pg", "");
+    swarmctl("stack backup a");
+
+    swarmctl("stack restore --force a");
+
+    assertThat(steps(Step.FETCH).getLast().getPartsList()).singleElement()
+        .satisfies(part -> assertThat(part.getDownloadsList()).extracting(Download::getWithin).containsExactly("", "pg"));
   }
 }

@@ -21,16 +21,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Switches the only server off in each step of a stack's backup and restore. All its processes end at once, but what they wrote
- * stays in this host's page cache, so a missing fsync goes unnoticed.
- */
+/** Switches the only server off in each step of a stack's backup and restore. It loses all that it has not synced. */
 @Tag("soak")
 @Needs("mmdebstrap")
 @Timeout(900)
 class BackupPowerCutsSoakTest {
 
-  private static final Machine SERVER = new Machine(1, Map.of("KIND", "container"));
+  private static final Machine SERVER = new Machine(1, Map.of("KIND", "container", "LOSE_CACHE", "yes"));
   private static final int FILES = 3000;
   private static final String COMPOSE = """
       services:
@@ -101,7 +98,7 @@ class BackupPowerCutsSoakTest {
   private static int write() {
     lastRow++;
     type(IN_DATABASE + "psql -U shop -c 'insert into kept values (" + lastRow + ")'");
-    SERVER.run("for file in {1.." + FILES + "}; do echo " + lastRow + " > /srv/files/$file; done");
+    SERVER.run("for file in {1.." + FILES + "}; do echo " + lastRow + " > /srv/files/$file; done; sync -f /srv/files");
     return lastRow;
   }
 
