@@ -120,7 +120,9 @@ public final class StackBackupCommands {
   }
 
   private static void backUp(Invocation in) {
-    List<String> failures = new ArrayList<>(await(in, in.stackBackups()::backUpStack, VolumeRunWatch::awaitBackup));
+    // The images are known only from earlier uploads, which say nothing about a target that has just failed.
+    VolumeRunWatch.failIfAny(await(in, in.stackBackups()::backUpStack, VolumeRunWatch::awaitBackup));
+    List<String> failures = new ArrayList<>();
     for (DataProtection image : awaitImages(in)) {
       if (image.hasBackupTime() || image.getIsUnsafe()) {
         in.out().println("image " + image.getName() + " is backed up to " + image.getBackupTarget());

@@ -56,8 +56,12 @@ final class BackupStatuses {
   private static String nextStep(VolumeBackupState state, int problems, StoreView view) {
     Optional<String> stack = MountedVolumes.users(state.getVolume(), view).stream()
         .map(service -> Stack.of(service.getSpec().getAnnotations())).filter(name -> !name.isEmpty()).findFirst();
-    return RestoreTests.hasFailed(state) && problems == 1 && stack.isPresent() ? NextStep.RETEST_BACKUP.text(stack.get())
-        : NextStep.RETRY_BACKUP.text(state.getVolume());
+    if (stack.isEmpty()) {
+      return NextStep.RETRY_BACKUP.text(state.getVolume());
+    }
+    // A backup of one volume would end the problem, and leave the stack without a whole restore point.
+    return (RestoreTests.hasFailed(state) && problems == 1 ? NextStep.RETEST_BACKUP : NextStep.RETRY_STACK_BACKUP)
+        .text(stack.get());
   }
 
   /** Only admins see the record. */

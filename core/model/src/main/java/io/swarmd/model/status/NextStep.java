@@ -42,6 +42,7 @@ public enum NextStep {
   FIND_COPIES("find its copies and backups: swarmctl volume ls"),
   RETEST_BACKUP("check the data and create a new backup, then: swarmctl backup test %s"),
   UNDO_RESTORE("restore another backup, or return to the data and services before it: swarmctl stack restore --undo %s"),
+  RETRY_STACK_BACKUP("fix the cause, then: swarmctl stack backup %s"),
   RETRY_BACKUP("fix the cause, then: swarmctl volume backup %s"),
   CHECK_DESTINATION("check that the destination is reachable and has free space"),
 

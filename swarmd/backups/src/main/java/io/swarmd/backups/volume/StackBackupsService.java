@@ -1,5 +1,6 @@
 package io.swarmd.backups.volume;
 
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.swarmd.api.Resource;
 import io.swarmd.api.v1.BackUpStackRequest;
@@ -132,8 +133,9 @@ public final class StackBackupsService extends StackBackupsGrpc.StackBackupsImpl
     calls.read(observer, () -> {
       Rights rights = rights().rights();
       return visible -> {
-        if (!request.getStack().isEmpty()) {
-          requireStack(request.getStack(), visible);
+        if (!request.getStack().isEmpty() && StoredStacks.services(visible, request.getStack()).isEmpty()) {
+          throw Status.NOT_FOUND.withDescription("stack " + VisibleText.value(request.getStack())
+              + " not found: \"swarmctl stack backups\" also lists those of a removed one").asRuntimeException();
         }
         return list(request.getStack(), rights, store.view());
       };

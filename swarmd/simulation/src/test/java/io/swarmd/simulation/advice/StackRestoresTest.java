@@ -291,6 +291,7 @@ class StackRestoresTest extends AdvisedSwarm {
     advance(20);
 
     assertThat(swarmctl("backup ls")).contains(VOLUME, MEDIA);
+    assertThatThrownBy(() -> swarmctl("backup ls shop")).hasMessageContaining("swarmctl stack backups");
     assertThat(swarmctl("stack restore --force shop")).contains("shop_data on w1 is restored", "shop_media on w1 is restored");
   }
 
@@ -317,7 +318,8 @@ class StackRestoresTest extends AdvisedSwarm {
 
     assertThat(steps(Step.SAVE)).hasSize(uploads + 1);
     backups.errors().clear();
-    swarmctl("stack backup shop");
+    follow(NextStep.RETRY_STACK_BACKUP, "shop");
+    assertThat(swarmctl("stack backups shop")).doesNotContain("lacks");
     advance(HOUR);
     assertThat(steps(Step.TIDY).getLast().getHasLeftovers()).as("it prunes what the failed run has left").isTrue();
   }

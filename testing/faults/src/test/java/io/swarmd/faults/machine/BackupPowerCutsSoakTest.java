@@ -109,12 +109,13 @@ class BackupPowerCutsSoakTest {
     assertThat(SERVER.run(PAUSED)).isEmpty();
   }
 
-  /** Starts the command, and stops the daemon and its cgroup as soon as the condition holds. */
+  /** Starts the command, and stops the daemon and its cgroup as soon as the condition holds. Idle data would need no pause. */
   private static void freezeDuring(String command, String condition) {
     SERVER.run("""
         daemon=$(systemctl show -P MainPID swarmd)
+        busy=$(echo /var/lib/docker/volumes/shop_files.1.data.????????/_data)/busy
         setsid swarmctl %s > /tmp/command.log 2>&1 &
-        until { %s; } > /dev/null; do kill -0 $! || { cat /tmp/command.log; exit 1; }; done
+        until { %s; } > /dev/null; do : > $busy; kill -0 $! || { cat /tmp/command.log; exit 1; }; done
         kill -STOP $daemon $(pgrep -P $daemon | grep -vxFf <(pgrep -f 'PauseGuar[d]')) || true
         systemctl kill --signal=STOP swarmd
         """.formatted(command, condition));

@@ -42,7 +42,7 @@ final class NodeBudget {
 
   Admission admit(Lane lane, StepContext step) throws IOException {
     while (!tryAdmit(lane)) {
-      step.report("it waits for another transfer of its node");
+      step.report("it waits for another transfer of its node, such as that of an image");
       step.cancellation().checkAfter(POLL_INTERVAL);
     }
     step.report("");
