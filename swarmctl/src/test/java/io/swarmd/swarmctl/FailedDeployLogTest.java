@@ -51,7 +51,8 @@ class FailedDeployLogTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"\tfrom /app/config.ru:3", "\tat shop.Main.main(Main.java:3)", "    at Module._load (node:internal)"})
+  @ValueSource(strings = {"/app/db/pool.rb:12:in `connect'", "\tfrom /app/config.ru:3", "\tat shop.Main.main(Main.java:3)",
+      "    at Module._load (node:internal)"})
   void longStackTraceKeepsItsCause(String frame) {
     logs.sends(Status.OK, Stream.concat(Stream.of("no such table"), Collections.nCopies(40, frame).stream())
         .map(text -> FakeLogs.line("task-1", LogStream.LOG_STREAM_STDERR, cli.now, text + "\n")).toArray(LogMessage[]::new));

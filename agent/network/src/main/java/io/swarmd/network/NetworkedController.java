@@ -12,6 +12,7 @@ import io.swarmd.api.v1.EngineCall;
 import io.swarmd.api.v1.NetworkProbe;
 import io.swarmd.api.v1.NetworkProbeResult;
 import io.swarmd.api.v1.TaskCommand;
+import io.swarmd.api.v1.TaskWork;
 import io.swarmd.loop.FailureCause;
 import java.io.IOException;
 import java.util.Optional;
@@ -169,6 +170,11 @@ final class NetworkedController extends ForwardingController {
     @Override
     public Optional<ListeningSockets> listeningSockets() {
       return access.listeningSockets();
+    }
+
+    @Override
+    public TaskWork networkWork() {
+      return networks.work(taskId);
     }
 
     @Override

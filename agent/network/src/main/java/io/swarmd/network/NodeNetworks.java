@@ -16,6 +16,7 @@ import io.swarmd.api.v1.NetworkNode;
 import io.swarmd.api.v1.NetworkProbe;
 import io.swarmd.api.v1.NetworkProbeResult;
 import io.swarmd.api.v1.NetworksMessage;
+import io.swarmd.api.v1.TaskWork;
 import io.swarmd.identity.tls.NodeIdentity;
 import io.swarmd.loop.Environment;
 import io.swarmd.loop.EventLoop;
@@ -378,6 +379,11 @@ public final class NodeNetworks implements TaskNetworks {
     OpenTask task = onLoop(() -> tasks.get(taskId)).orElseThrow(
         () -> new IllegalStateException("the task's network is not open: try again once it runs"));
     return prober.probe(task.connected(), task.namespace(), probe);
+  }
+
+  @Override
+  public TaskWork work(String taskId) {
+    return onLoop(() -> tasks.get(taskId)).map(OpenTask::work).orElse(TaskWork.getDefaultInstance());
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.swarmd.network;
 import io.swarmd.agent.network.ProcessNetwork;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworkEndpoint;
+import io.swarmd.api.v1.TaskWork;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.address.Subnet;
 import io.swarmd.network.kernel.NetworkNamespace;
@@ -45,6 +46,17 @@ record OpenTask(Task task, NetworkNamespace namespace, OutsideLink outside, Opti
     Stream<IpAddress> inNetworks = task.getNetworksList().stream().flatMap(attachment -> attachment.getAddressesList().stream())
         .flatMap(address -> Subnet.parseAddress(address).stream());
     return Stream.concat(inNetworks, outside.addresses().stream()).collect(Collectors.toSet());
+  }
+
+  /** Returns the connections that it has opened, and its ports on loopback. Blocks. */
+  TaskWork work() {
+    TaskWork.Builder work = TaskWork.newBuilder().addAllConnections(namespace.servers());
+    namespace.listeners(false).forEach((port, addresses) -> {
+      if (addresses.stream().allMatch(IpAddress::isLoopback)) {
+        work.addLoopbackPorts(port);
+      }
+    });
+    return work.build();
   }
 
   /** Returns whether the managers have sent the members of all its networks. */

@@ -1,11 +1,15 @@
 package io.swarmd.agent.access;
 
 import io.swarmd.api.v1.ServingResult.Activity;
+import io.swarmd.api.v1.TaskWork;
+import io.swarmd.model.time.WireTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +36,16 @@ final class ProcessActivity {
       return Activity.EXITED;
     }
     return states.stream().anyMatch(BUSY::contains) ? Activity.BUSY : Activity.IDLE;
+  }
+
+  /** What the process and its descendants do, apart from their connections. */
+  static TaskWork.Builder work(long pid) {
+    Stream<Long> descendants = ProcessHandle.of(pid).stream().flatMap(ProcessHandle::descendants).map(ProcessHandle::pid);
+    List<Long> all = Stream.concat(Stream.of(pid), descendants).toList();
+    TaskWork.Builder work = TaskWork.newBuilder()
+        .addAllBusyProcesses(all.stream().filter(each -> threadStates(each).stream().anyMatch(BUSY::contains)).toList());
+    FileWrites.last(all).ifPresent(time -> work.setSinceWrite(WireTime.span(Duration.between(time, Instant.now()).abs())));
+    return work;
   }
 
   private static List<Character> threadStates(long pid) {

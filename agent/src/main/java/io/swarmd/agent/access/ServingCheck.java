@@ -4,6 +4,7 @@ import io.swarmd.agent.access.StatusRequest.Response;
 import io.swarmd.api.v1.RouteRequest;
 import io.swarmd.api.v1.ServingProbe;
 import io.swarmd.api.v1.ServingResult;
+import io.swarmd.api.v1.ServingResult.Activity;
 import io.swarmd.http.Closeables;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -32,7 +33,15 @@ public final class ServingCheck {
 
   /** Blocks until the timeout at most. */
   public static ServingResult run(TaskAccess task, ServingProbe probe) {
-    return task.listeningSockets().map(sockets -> run(sockets, probe, TIMEOUT)).orElse(ServingResult.getDefaultInstance());
+    Optional<ListeningSockets> sockets = task.listeningSockets();
+    if (sockets.isEmpty()) {
+      return ServingResult.getDefaultInstance();
+    }
+    ServingResult result = run(sockets.get(), probe, TIMEOUT);
+    if (!probe.getMeasuresWork() || result.getActivity() == Activity.EXITED) {
+      return result;
+    }
+    return result.toBuilder().setWork(ProcessActivity.work(sockets.get().pid()).mergeFrom(task.networkWork())).build();
   }
 
   static ServingResult run(ListeningSockets sockets, ServingProbe probe, Duration timeout) {

@@ -4,6 +4,7 @@ import io.swarmd.api.v1.EngineCall;
 import io.swarmd.api.v1.NetworkProbe;
 import io.swarmd.api.v1.NetworkProbeResult;
 import io.swarmd.api.v1.TaskCommand;
+import io.swarmd.api.v1.TaskWork;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -50,6 +51,11 @@ public interface TaskAccess {
   /** Probes the paths from the task to others in one of its networks. */
   default NetworkProbeResult probe(NetworkProbe probe) throws IOException {
     throw new IllegalStateException("the task is in no network of this node's swarmd");
+  }
+
+  /** The task's connections and its ports on loopback. It has none unless it is in a network of this node's swarmd. */
+  default TaskWork networkWork() {
+    return TaskWork.getDefaultInstance();
   }
 
   /** The sockets on which the task listens; empty if this node cannot see them. */

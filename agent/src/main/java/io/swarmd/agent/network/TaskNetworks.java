@@ -8,6 +8,7 @@ import io.swarmd.api.Task;
 import io.swarmd.api.v1.NetworkProbe;
 import io.swarmd.api.v1.NetworkProbeResult;
 import io.swarmd.api.v1.NetworksMessage;
+import io.swarmd.api.v1.TaskWork;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
@@ -91,6 +92,11 @@ public interface TaskNetworks extends AutoCloseable {
    */
   default NetworkProbeResult probe(String taskId, NetworkProbe probe) throws IOException {
     throw new IllegalStateException("this node cannot test networks");
+  }
+
+  /** Returns the connections that a task has opened, and its ports on loopback; blocks. */
+  default TaskWork work(String taskId) {
+    return TaskWork.getDefaultInstance();
   }
 
   /** Returns the images of other nodes, read directly from reachable ones. */

@@ -12,6 +12,7 @@ import io.swarmd.model.release.Release;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.stack.TaskProbes;
+import io.swarmd.store.stack.TaskProbes.Served;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,14 +27,24 @@ public record NodeTaskProbes(NodeRpc rpc, Supplier<StoreView> views) implements 
 
   @Override
   public CompletableFuture<Optional<Served>> probe(Task task, List<RouteRequest> requests) {
+    return send(task, addressed(requests, task));
+  }
+
+  @Override
+  public CompletableFuture<Optional<Served>> measureWork(Task task) {
+    return send(task, ServingProbe.newBuilder().setMeasuresWork(true).build());
+  }
+
+  private CompletableFuture<Optional<Served>> send(Task task, ServingProbe probe) {
     if (views.get().get(Table.NODE, task.getNodeId()).filter(node -> !Release.isSupported(node)).isPresent()) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    OpenConnection request = OpenConnection.newBuilder().setTaskId(task.getId()).setServing(addressed(requests, task)).build();
+    OpenConnection request = OpenConnection.newBuilder().setTaskId(task.getId()).setServing(probe).build();
     return rpc.call(request, TIMEOUT).thenApply(response -> Optional.of(NodeRpc.parse(ServingResult.parser(), response))
         .filter(ServingResult::getKnown)
         .map(result -> new Served(Set.copyOf(result.getPortsList()), result.getStatusesMap(), result.getBodiesMap(),
-            Set.copyOf(result.getClientsList()), result.getActivity())));
+            Set.copyOf(result.getClientsList()), result.getActivity(),
+            result.hasWork() ? Optional.of(result.getWork()) : Optional.empty())));
   }
 
   static ServingProbe addressed(List<RouteRequest> requests, Task task) {

@@ -19,15 +19,15 @@ import java.util.regex.Pattern;
 public final class LogTail {
 
   private static final int MAX_LINES = 15;
-  /** Many may be left out, as they only record a deploy's own requests. */
-  private static final int MAX_READ_LINES = 200;
+  /** Many may be left out, as they only record a deploy's own requests, or are stack frames. */
+  private static final int MAX_READ_LINES = 1000;
   /** Well above the manager's own limit for a search, so that its result also arrives on a busy machine. */
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private static final int MAX_STACK_FRAMES = 2;
 
-  /** Indented by more than the two spaces that each line gets here. */
-  private static final Pattern STACK_FRAME = Pattern.compile(" {2}(\\s|\\\\t)+(at|from) ");
+  /** Indented by more than the two spaces that each line gets here. Rake prints a place in a file and a method, and no more. */
+  private static final Pattern STACK_FRAME = Pattern.compile(" {2}((\\s|\\\\t)+(at|from) |\\S+:\\d+:in [`'][^']*'$)");
 
   private LogTail() {}
 

@@ -18,6 +18,7 @@ import io.swarmd.api.v1.RollBackStackRequest;
 import io.swarmd.api.v1.RouteRequest;
 import io.swarmd.api.v1.ServingResult.Activity;
 import io.swarmd.api.v1.StackRevision;
+import io.swarmd.api.v1.TaskWork;
 import io.swarmd.model.node.NodeFitness;
 import io.swarmd.model.route.Route;
 import io.swarmd.model.service.Stack;
@@ -25,6 +26,7 @@ import io.swarmd.model.stack.RevisionText;
 import io.swarmd.model.stack.StackRecord;
 import io.swarmd.model.startorder.StartOrder;
 import io.swarmd.model.task.TaskStates;
+import io.swarmd.model.time.WireTime;
 import io.swarmd.simulation.cluster.SimulatedManager;
 import io.swarmd.simulation.machine.SimulatedMachine.Exit;
 import io.swarmd.stacks.StacksService;
@@ -74,7 +76,19 @@ final class DeployedStack {
     /** These two respond to plain HTTP with 400. */
     HTTPS, HTTPS_ERRORS,
     /** These two compute all the time, and have no port. */
-    BUSY_WORKER, CRASHES_AFTER_A_SLOW_START;
+    BUSY_WORKER, CRASHES_AFTER_A_SLOW_START,
+    /** These three listen after ten minutes of writes: to the service "db", to a server outside the swarm, or to files. */
+    MIGRATES_DATABASE, MIGRATES_OUTSIDE, MIGRATES_FILES,
+    /** The same with a single statement, whose connection looks idle. */
+    ALTERS_DATABASE,
+    /** Never listens, and has an idle connection to "db". */
+    HANGS,
+    /** These never listen. The first only reads from "db", and the second opens a new connection for each attempt. */
+    READS_FOREVER, RETRIES,
+    /** Listens on loopback, and writes in the background. */
+    LOCAL_ONLY,
+    /** Exits after it has converted the data, with which other versions of "web" then respond with errors. */
+    CONVERTS_AND_CRASHES;
 
     static Program of(TaskSpec task) {
       return valueOf(task.getContainer().getImage().replaceAll(".*-", ""));
@@ -83,7 +97,7 @@ final class DeployedStack {
     Optional<Exit> exit() {
       return switch (this) {
         case CRASHES -> exit(0, 1);
-        case CRASHES_SOON, FAILING_JOB -> exit(3, 1);
+        case CRASHES_SOON, FAILING_JOB, CONVERTS_AND_CRASHES -> exit(3, 1);
         case CRASHES_LATE, CRASHES_AFTER_A_SLOW_START -> exit(20, 1);
         case JOB -> exit(3, 0);
         case LONG_JOB -> exit(45, 0);
@@ -146,6 +160,10 @@ final class DeployedStack {
     if (!runs(task)) {
       return withoutPorts(Activity.EXITED);
     }
+    Optional<TaskWork> startUp = workBeforeListening(task);
+    if (startUp.isPresent()) {
+      return new Served(Set.of(), Map.of(), Map.of(), Set.of(), Activity.IDLE, startUp);
+    }
     if (program == Program.BUSY_WORKER || program == Program.CRASHES_AFTER_A_SLOW_START) {
       return withoutPorts(Activity.BUSY);
     }
@@ -159,11 +177,47 @@ final class DeployedStack {
     return new Served(Set.of(port), requests.stream().filter(request -> responds && request.getPort() == port)
         .filter(request -> isHttps || !request.getTls()).collect(Collectors.toMap(RouteRequest::getRoute,
             request -> isHttps && !request.getTls() ? 400 : status(task, request.getPath()))), Map.of(), clients(task),
-        Activity.BUSY);
+        Activity.BUSY, Optional.of(workOfServer()));
+  }
+
+  private Optional<TaskWork> workBeforeListening(Task task) {
+    TaskWork.Builder work = TaskWork.newBuilder();
+    long now = swarm.environment.now().getEpochSecond();
+    boolean isMigrating = swarm.environment.now().isBefore(startTimes.get(task.getId()).plusSeconds(600));
+    return Optional.ofNullable(switch (Program.of(task.getSpec())) {
+      case MIGRATES_DATABASE -> isMigrating ? work.addConnections(connection(databaseAddress(), 1)) : null;
+      case MIGRATES_OUTSIDE -> isMigrating ? work.addConnections(connection("192.0.2.9", 1)) : null;
+      case MIGRATES_FILES -> isMigrating ? work.setSinceWrite(WireTime.span(Duration.ZERO)) : null;
+      case ALTERS_DATABASE -> isMigrating ? work.addConnections(idleConnection()) : null;
+      case HANGS -> work.addConnections(idleConnection());
+      case READS_FOREVER -> work.addConnections(connection(databaseAddress(), 1));
+      case RETRIES -> work.addConnections(connection("192.0.2.9", (int) (now % 10_000))).addBusyProcesses(now);
+      case LOCAL_ONLY -> work.setSinceWrite(WireTime.span(Duration.ZERO)).addLoopbackPorts(PORT);
+      default -> null;
+    }).map(TaskWork.Builder::build);
+  }
+
+  private static TaskWork.Connection connection(String server, int ownPort) {
+    return TaskWork.Connection.newBuilder().setServer(server).setOwnPort(ownPort).build();
+  }
+
+  private TaskWork.Connection idleConnection() {
+    return connection(databaseAddress(), 1).toBuilder().setIdle(WireTime.span(Duration.ofHours(1))).setMayBeWaiting(true).build();
+  }
+
+  private String databaseAddress() {
+    return swarm.service(NAME + "_db").getEndpoint().getVirtualIps(0).getAddr().replaceFirst("/.*", "");
+  }
+
+  private TaskWork workOfServer() {
+    boolean isWritten = started.stream().anyMatch(task -> task.getSpec().getContainer().getImage()
+        .endsWith("_DATABASE") && runs(task));
+    return TaskWork.newBuilder().setSinceWrite(WireTime.span(isWritten ? Duration.ZERO : Duration.ofHours(1))).build();
   }
 
   private static Served withoutPorts(Activity activity) {
-    return new Served(Set.of(), Map.of(), Map.of(), Set.of(), activity);
+    return new Served(Set.of(), Map.of(), Map.of(), Set.of(), activity,
+        Optional.of(TaskWork.newBuilder().addAllBusyProcesses(activity == Activity.BUSY ? List.of(1L) : List.of()).build()));
   }
 
   private Set<String> clients(Task task) {
@@ -189,8 +243,13 @@ final class DeployedStack {
       case WRONG_HOST -> 400;
       case LOADING -> isYoung(task) ? 503 : 200;
       case BROKEN_CART -> path.equals("/cart") ? 500 : 200;
-      default -> isProviderDown || failsAlone.test(task) ? 500 : 200;
+      default -> isProviderDown || failsAlone.test(task) || findsConvertedData(task) ? 500 : 200;
     };
+  }
+
+  private boolean findsConvertedData(Task task) {
+    return key(task.getServiceAnnotations()).equals("web") && started.stream()
+        .anyMatch(other -> other.getSpec().getContainer().getImage().endsWith(Program.CONVERTS_AND_CRASHES.name()));
   }
 
   Optional<Task> serving(String key) {

@@ -31,24 +31,34 @@ final class DeployStatuses {
   private static Optional<ObjectStatus.Builder> of(StackView stack, StackRevision revision) {
     String text = "revision " + revision.getNumber() + ": " + VisibleFields.withoutOutput(RevisionText.detail(revision));
     return switch (revision.getState()) {
-      case APPLYING -> Optional.of(about(stack, StateName.UPDATING.with(Level.PROGRESS, text), revision.getCreatedAt()));
+      case APPLYING -> Optional.of(revision.getIsOverdue() ? overdue(stack, revision, text)
+          : about(stack, StateName.UPDATING.with(Level.PROGRESS, text), revision.getCreatedAt()));
       case RESTORING -> Optional.of(about(stack, StateName.ROLLING_BACK.with(Level.PROGRESS, text), revision.getCreatedAt()));
       case FAILED -> isHandled(stack, revision) ? Optional.empty() : Optional.of(failed(stack, revision, text));
       default -> Optional.empty();
     };
   }
 
+  private static ObjectStatus.Builder overdue(StackView stack, StackRevision revision, String text) {
+    ObjectStatus.Builder status = about(stack, StateName.UPDATING.with(Level.WARNING, text), revision.getCreatedAt())
+        .setNextStep(NextStep.AWAIT_MIGRATION.text(stack.name()));
+    return status.addAlerts(StatusRules.alert(status, "is slow in " + text));
+  }
+
   private static ObjectStatus.Builder failed(StackView stack, StackRevision revision, String text) {
     ObjectStatus.Builder status = about(stack, StateName.FAILED.with(Level.WARNING, text), revision.getEndedAt())
-        .setNextStep(nextStep(revision).text(stack.name()));
+        .setNextStep(nextStep(revision).text(stack.name(), RevisionText.timeBefore(revision)));
     return status.addAlerts(StatusRules.alert(status, "failed in " + text));
   }
 
   private static NextStep nextStep(StackRevision failed) {
     if (failed.getRestored()) {
-      return NextStep.CONFIRM_RESTORE;
+      return failed.getMayHaveConverted() ? NextStep.CHECK_CONVERTED_DATA : NextStep.CONFIRM_RESTORE;
     }
-    return StackRecord.isRestore(failed) ? NextStep.UNDO_RESTORE : NextStep.ROLL_BACK_STACK;
+    if (StackRecord.isRestore(failed)) {
+      return NextStep.UNDO_RESTORE;
+    }
+    return RevisionText.needsEarlierData(failed) ? NextStep.RESTORE_CONVERTED_DATA : NextStep.ROLL_BACK_STACK;
   }
 
   /** Whether somebody has updated or rolled back the failed service since, or the revision has converged after all. */

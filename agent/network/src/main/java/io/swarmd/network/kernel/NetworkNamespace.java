@@ -1,5 +1,6 @@
 package io.swarmd.network.kernel;
 
+import io.swarmd.api.v1.TaskWork;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.port.PortRange;
 import java.net.InetSocketAddress;
@@ -217,6 +218,9 @@ public interface NetworkNamespace extends AutoCloseable {
 
   /** Returns the established connections to its listening TCP ports, except those from loopback. */
   List<ClientConnection> clients();
+
+  /** Returns the established TCP connections that programs here have opened, except those to loopback. */
+  List<TaskWork.Connection> servers();
 
   /** Claims a role in this namespace for this process. Returns empty while another process has it. */
   Optional<Claim> claim(String role);

@@ -1,5 +1,7 @@
 package io.swarmd.network.kernel;
 
+import io.swarmd.allocator.book.Claim;
+import io.swarmd.api.v1.TaskWork;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.port.PortRange;
 import java.net.InetSocketAddress;
@@ -391,6 +393,11 @@ public final class FakeNamespace implements NetworkNamespace {
   @Override
   public List<ClientConnection> clients() {
     return clients;
+  }
+
+  @Override
+  public List<TaskWork.Connection> servers() {
+    return List.of();
   }
 
   public void setClients(ClientConnection... connected) {

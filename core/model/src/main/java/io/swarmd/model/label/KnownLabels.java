@@ -173,7 +173,8 @@ public final class KnownLabels {
           "excludes it from the [verification of deploys](../services/deploys.md), or includes it despite its update config")
           .members(FREE)
           .rejectedUnless(KnownLabels::isBoolean, "is neither true nor false"),
-      service(DeployLabels.TIMEOUT, "`10m`", "how long a new version may take to serve; the default is 3 minutes").members(FREE)
+      service(DeployLabels.TIMEOUT, "`10m`", "how long a new version may take to serve; by default 3 minutes, unless it migrates")
+          .members(FREE)
           .rejectedUnless(value -> DeployLabels.parseTimeout(value).isPresent(), "is not a duration such as 90s or 10m"),
       service(DeployLabels.PATH, "`/health`, `none`", "the path that deploys request from its tasks; the default is `/`")
           .members(FREE)

@@ -15,7 +15,7 @@ public final class DeployLabels {
   public static final String NO_PATH = "none";
   /** Identifies the requests of a verification in an application's log. */
   public static final String USER_AGENT = "swarmd-deploy";
-  private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(3);
+  public static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(3);
 
   private DeployLabels() {}
 

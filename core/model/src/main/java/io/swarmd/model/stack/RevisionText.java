@@ -11,6 +11,7 @@ import io.swarmd.model.rollout.DeployLabels;
 import io.swarmd.model.time.Durations;
 import io.swarmd.model.time.WireTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -49,6 +50,16 @@ public final class RevisionText {
     }
     return revision.getWaitMessage().isEmpty() && !revision.getWaitsFor().isEmpty() ? "waiting for " + revision.getWaitsFor()
         : revision.getWaitMessage();
+  }
+
+  /** Whether a rollback of the code cannot help: managers have tried that, and the data may be the cause. */
+  public static boolean needsEarlierData(StackRevision failed) {
+    return failed.getMayHaveConverted() && !failed.getRestored() && failed.getNotesCount() > 0;
+  }
+
+  /** For {@code stack restore --at}: no backup up to this time has the data of the revision. */
+  public static String timeBefore(StackRevision revision) {
+    return Instant.ofEpochSecond(revision.getCreatedAt().getSeconds()).toString();
   }
 
   private static String restoration(StackRevision failed) {

@@ -25,6 +25,11 @@ public enum NextStep {
   ROLL_BACK("undo the last update: swarmctl service rollback %s"),
   ROLL_BACK_TO("restore the last good version: swarmctl service rollback --to %s %s"),
   ROLL_BACK_STACK("deploy a version that works, or return to the last good one: swarmctl stack rollback %s"),
+  AWAIT_MIGRATION("wait for it, or end it halfway and return to the last good version: swarmctl stack rollback %s"),
+  CHECK_CONVERTED_DATA("the old version passed its checks, but the failed one may have converted its data: try the application, "
+      + "then deploy a fix or dismiss this warning: swarmctl stack rollback %s"),
+  RESTORE_CONVERTED_DATA("the failed version may have converted the data: deploy a fix, or restore the backup from before it: "
+      + "swarmctl stack restore --at %2$s %1$s"),
   CONFIRM_RESTORE("the last good version runs; deploy a fix, or dismiss this warning: swarmctl stack rollback %s"),
 
   // Routes.

@@ -3,6 +3,7 @@ package io.swarmd.store.stack;
 import io.swarmd.api.Task;
 import io.swarmd.api.v1.RouteRequest;
 import io.swarmd.api.v1.ServingResult.Activity;
+import io.swarmd.api.v1.TaskWork;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,12 +24,13 @@ public interface TaskProbes {
    * @param bodies by the same key, the start of an error page
    * @param clients the addresses that are connected to these ports; only for a probe without requests
    * @param activity likewise
+   * @param work only from {@link #measureWork}
    */
   record Served(Set<Integer> ports, Map<String, Integer> statuses, Map<String, String> bodies, Set<String> clients,
-      Activity activity) {
+      Activity activity, Optional<TaskWork> work) {
 
     public Served(Set<Integer> ports, Map<String, Integer> statuses) {
-      this(ports, statuses, Map.of(), Set.of(), Activity.UNKNOWN);
+      this(ports, statuses, Map.of(), Set.of(), Activity.UNKNOWN, Optional.empty());
     }
   }
 
@@ -38,4 +40,9 @@ public interface TaskProbes {
    * @return empty if the node cannot check tasks, like a stock Engine or an earlier release
    */
   CompletableFuture<Optional<Served>> probe(Task task, List<RouteRequest> requests);
+
+  /** A probe without requests, for which the node also looks at the task's files and connections. */
+  default CompletableFuture<Optional<Served>> measureWork(Task task) {
+    return probe(task, List.of());
+  }
 }

@@ -12,6 +12,7 @@ import io.swarmd.api.v1.StackRevision;
 import io.swarmd.api.v1.StackRevision.State;
 import io.swarmd.model.stack.RevisionText;
 import io.swarmd.model.stack.StackRecord;
+import io.swarmd.model.status.NextStep;
 import io.swarmd.model.text.VisibleText;
 import io.swarmd.model.time.Durations;
 import io.swarmd.model.time.WireTime;
@@ -192,7 +193,12 @@ public final class RevisionProgress {
     }
     revision.getNotesList().forEach(note -> lines.add("Note: " + VisibleText.value(note)));
     revision.getStepsList().forEach(step -> RevisionText.exposure(revision, step).ifPresent(lines::add));
-    if (revision.getRestored()) {
+    if (revision.getRestored() && revision.getMayHaveConverted()) {
+      lines.add("Stack " + stack + " runs revision " + revision.getBase()
+          + " again. The failed version may have converted its data, so try the application.");
+    } else if (RevisionText.needsEarlierData(revision)) {
+      lines.add(NextStep.RESTORE_CONVERTED_DATA.text(stack, RevisionText.timeBefore(revision)).replaceFirst("^the", "The"));
+    } else if (revision.getRestored()) {
       lines.add("Stack " + stack + " runs revision " + revision.getBase() + ", as before this deploy.");
     } else if (revision.getState() == State.RESTORING) {
       lines.add("Managers are restoring revision " + revision.getBase() + ".");

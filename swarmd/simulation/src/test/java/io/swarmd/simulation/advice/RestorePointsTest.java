@@ -15,6 +15,7 @@ import io.swarmd.api.v1.VolumeRun.Step;
 import io.swarmd.model.backup.TargetSecrets;
 import io.swarmd.model.service.Stack;
 import io.swarmd.model.status.NextStep;
+import io.swarmd.model.status.StatusRules;
 import io.swarmd.simulation.cluster.SimulatedManager;
 import io.swarmd.store.Table;
 import io.swarmd.store.backup.VolumeRuns;
@@ -324,5 +325,24 @@ class RestorePointsTest extends AdvisedSwarm {
       assertThat(waited).isLessThan(60_000);
       environment.runFor(Duration.ofMillis(1));
     }
+  }
+
+  @Test
+  void oldVersionThatCrashesOnConvertedDataIsRestoredByTheAdvice() {
+    crashWhen(task -> {
+      if (task.getSpec().getContainer().getImage().endsWith("blog:2")) {
+        write(2 * ROWS);
+      }
+      return task.getServiceAnnotations().getName().equals("blog_app")
+          && node("w1").machine().data().all().get(POSTS) >= 2 * ROWS;
+    });
+
+    assertThatThrownBy(() -> deploy("2", "second password")).hasMessageContaining("the old version does not work")
+        .hasMessageContaining("swarmctl stack restore --at").hasMessageNotContaining("runs revision");
+    String advice = statuses().stream().filter(status -> status.getKind().equals(StatusRules.DEPLOY)).findFirst().orElseThrow()
+        .getNextStep();
+    swarmctl(advice.replaceFirst(".*swarmctl ", "") + " --force");
+
+    assertThat(running("blog")).isEqualTo("1, first password, 1");
   }
 }

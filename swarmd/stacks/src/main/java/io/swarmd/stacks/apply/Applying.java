@@ -19,6 +19,7 @@ import io.swarmd.stacks.verify.CheckContext;
 import io.swarmd.stacks.verify.Pass;
 import io.swarmd.stacks.verify.StackCheck;
 import io.swarmd.stacks.verify.Verdict;
+import io.swarmd.stacks.verify.WorkCheck;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -164,6 +165,11 @@ final class Applying implements Phase {
     }
     if (waiting.isEmpty()) {
       return Optional.of(new Decision.CompleteSteps(stage, stack));
+    }
+    Optional<WorkCheck.Migration> migration = check.migration(pass);
+    if (migration.isPresent()) {
+      return Decision.waitFor(revision,
+          new Decision.Wait(migration.get().service(), migration.get().message(), migration.get().isOverdue()));
     }
     Map.Entry<String, String> first =
         waiting.entrySet().stream().filter(entry -> !entry.getValue().isEmpty()).findFirst().orElse(waiting.firstEntry());

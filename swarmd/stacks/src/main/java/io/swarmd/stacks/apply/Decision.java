@@ -12,7 +12,7 @@ import java.util.Optional;
 sealed interface Decision {
 
   /** Records what the deploy waits for. */
-  record Wait(String service, String message) implements Decision {}
+  record Wait(String service, String message, boolean isOverdue) implements Decision {}
 
   record AddWarnings(List<String> warnings) implements Decision {}
 
@@ -62,13 +62,15 @@ sealed interface Decision {
   record Revert(ServiceSpec earlier) implements Decision {}
 
   /** Ends a failed revision once all is undone that can be. */
-  record EndFailed(boolean isRestored, List<String> notes) implements Decision {}
+  record EndFailed(boolean isRestored, boolean mayHaveConverted, List<String> notes) implements Decision {}
 
   /** Empty if the revision says so already. */
   static Optional<Decision> waitFor(StackRevision revision, String service, String message) {
-    if (revision.getWaitsFor().equals(service) && revision.getWaitMessage().equals(message)) {
-      return Optional.empty();
-    }
-    return Optional.of(new Wait(service, message));
+    return waitFor(revision, new Wait(service, message, false));
+  }
+
+  static Optional<Decision> waitFor(StackRevision revision, Wait wait) {
+    boolean isKnown = wait.equals(new Wait(revision.getWaitsFor(), revision.getWaitMessage(), revision.getIsOverdue()));
+    return isKnown ? Optional.empty() : Optional.of(wait);
   }
 }

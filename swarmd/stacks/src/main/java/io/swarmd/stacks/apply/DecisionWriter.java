@@ -37,7 +37,8 @@ final class DecisionWriter {
 
   void write(Decision decision) {
     switch (decision) {
-      case Decision.Wait(String service, String message) -> editor.revision(number).setWaitsFor(service).setWaitMessage(message);
+      case Decision.Wait(String service, String message, boolean isOverdue) ->
+          editor.revision(number).setWaitsFor(service).setWaitMessage(message).setIsOverdue(isOverdue);
       case Decision.AddWarnings(List<String> warnings) -> editor.revision(number).addAllWarnings(warnings);
       case Decision.WriteSteps(List<DeployStep> steps) -> steps().write(steps);
       case Decision.CompleteSteps(List<DeployStep> steps, StackView verified) -> steps().complete(steps, verified);
@@ -56,8 +57,8 @@ final class DecisionWriter {
       case Decision.PinRollback(String service) -> editor.view().service(service).ifPresent(editor::pinRollback);
       case Decision.RemoveService(String service) -> editor.view().service(service).ifPresent(services()::remove);
       case Decision.Revert(ServiceSpec earlier) -> revert(earlier);
-      case Decision.EndFailed(boolean isRestored, List<String> notes) ->
-          editor.end(number, State.FAILED).setRestored(isRestored).addAllNotes(notes);
+      case Decision.EndFailed(boolean isRestored, boolean mayHaveConverted, List<String> notes) ->
+          editor.end(number, State.FAILED).setRestored(isRestored).setMayHaveConverted(mayHaveConverted).addAllNotes(notes);
     }
   }
 

@@ -145,7 +145,7 @@ public final class DeployLoop extends Reconciler<String> {
       CheckContext context =
           new CheckContext(probes, counts, policy -> newBatchedCall(stack, policy), at -> enqueueAt(stack, at));
       return new Run(revision.getNumber(), isRestoring,
-          isRestoring ? new Restoring() : new Applying(context), newCall(stack, WRITES));
+          isRestoring ? new Restoring(context) : new Applying(context), newCall(stack, WRITES));
     });
   }
 

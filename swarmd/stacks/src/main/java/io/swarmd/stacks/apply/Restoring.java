@@ -8,11 +8,14 @@ import io.swarmd.api.v1.DeployStep.Action;
 import io.swarmd.api.v1.DeployStep.Progress;
 import io.swarmd.api.v1.StackRevision;
 import io.swarmd.model.stack.StackRecord;
+import io.swarmd.stacks.revision.Conversions;
 import io.swarmd.stacks.revision.EarlierStack;
 import io.swarmd.stacks.revision.ServiceTasks;
 import io.swarmd.stacks.revision.Specs;
 import io.swarmd.stacks.revision.StackEditor;
 import io.swarmd.stacks.revision.StackView;
+import io.swarmd.stacks.verify.CheckContext;
+import io.swarmd.stacks.verify.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,9 +30,15 @@ final class Restoring implements Phase {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
+  private final CheckContext context;
   private final Map<String, String> rejections = new LinkedHashMap<>();
   private String lastService = "";
   private Optional<Instant> deadline = Optional.empty();
+  private Optional<OldVersionCheck> check = Optional.empty();
+
+  Restoring(CheckContext context) {
+    this.context = context;
+  }
 
   /** A service that was broken before and was not changed is no reason to undo the rest. */
   static boolean restores(StackRevision failed) {
@@ -65,20 +74,55 @@ final class Restoring implements Phase {
         }
       }
     }
+    return awaitOldVersions(stack, revision, steps, base, now);
+  }
+
+  private Optional<Decision> awaitOldVersions(StackView stack, StackRevision revision, List<DeployStep> steps, EarlierStack base,
+      Instant now) {
     deadline = Optional.of(deadline.orElse(now.plus(TIMEOUT)));
+    boolean mayHaveConverted = Conversions.mayHaveHappened(stack, revision);
+    List<DeployStep> checked = steps.stream().filter(step -> needsCheck(step, mayHaveConverted) && isOld(stack, step, base))
+        .toList();
+    check = check.or(() -> Optional.of(new OldVersionCheck(context, stack, revision, restores(revision) ? checked : List.of())));
+    Verdict verdict = check.get().run(stack, now);
     Optional<String> starting = steps.stream().filter(step -> isStarting(stack, step, base)).map(DeployStep::getName).findFirst();
-    if (starting.isPresent() && now.isBefore(deadline.get())) {
-      return Decision.waitFor(revision, starting.get(), "restoring revision " + revision.getBase());
+    boolean isOpen = verdict instanceof Verdict.Waiting || (verdict instanceof Verdict.Ready && starting.isPresent());
+    if (isOpen && now.isBefore(deadline.get())) {
+      String service = starting.or(() -> checked.stream().map(DeployStep::getName).findFirst()).orElse(revision.getWaitsFor());
+      return Decision.waitFor(revision, service, "restoring revision " + revision.getBase());
     }
     List<String> notes = new ArrayList<>(restores(revision) ? base.notes() : List.of());
     notes.addAll(rejections.values());
     if (restores(revision) && staysBroken(stack, revision.getFailure().getService(), base)) {
       notes.add("service " + revision.getFailure().getService() + " still has the version that failed, and may be down");
     }
-    starting.ifPresent(name -> notes.add("service " + name + " has its old version again, but does not run yet"));
+    problem(verdict, starting).ifPresent(notes::add);
     boolean isRestored = revision.getBase() != 0 && notes.isEmpty() && restores(revision)
         && Specs.isSameStack(stack.specs(revision.getBase()), stack.currentSpecs());
-    return Optional.of(new Decision.EndFailed(isRestored, notes));
+    return Optional.of(new Decision.EndFailed(isRestored, mayHaveConverted, notes));
+  }
+
+  private static Optional<String> problem(Verdict verdict, Optional<String> starting) {
+    if (verdict instanceof Verdict.Failed(DeployFailure failure)) {
+      boolean namesVersion = failure.getReason() != DeployFailure.Reason.NOT_CONVERGED;
+      return Optional.of((namesVersion ? "" : "the old version does not work: ") + failure.getMessage());
+    }
+    if (starting.isEmpty() && verdict instanceof Verdict.Waiting(String why)) {
+      return Optional.of("the old version does not work yet: " + why);
+    }
+    return starting.map(name -> "service " + name + " has its old version again, but does not run yet");
+  }
+
+  /** Old tasks that have kept running can only suffer from what the new version has done to the data. */
+  private static boolean needsCheck(DeployStep step, boolean mayHaveConverted) {
+    boolean wasReplaced = step.getVerified() && step.hasStartedAt() && !step.getOverlaps();
+    return step.getWasRunning() && (wasReplaced || (mayHaveConverted && step.hasBaseline()));
+  }
+
+  private static boolean isOld(StackView stack, DeployStep step, EarlierStack base) {
+    ServiceSpec earlier = base.specs().get(step.getName());
+    return earlier != null
+        && stack.service(step.getName()).filter(service -> Specs.isSameVersion(service.getSpec(), earlier)).isPresent();
   }
 
   private static boolean works(StackRevision failed, String service) {
@@ -91,10 +135,8 @@ final class Restoring implements Phase {
   }
 
   private static boolean isStarting(StackView stack, DeployStep step, EarlierStack base) {
-    ServiceSpec earlier = base.specs().get(step.getName());
-    return earlier != null && step.getWasRunning() && step.getAction() != Action.KEEP && stack.service(step.getName())
-        .filter(service -> Specs.isSameVersion(service.getSpec(), earlier))
-        .filter(service -> !new ServiceTasks(service, stack.store()).isConverged()).isPresent();
+    return step.getWasRunning() && step.getAction() != Action.KEEP && isOld(stack, step, base)
+        && !new ServiceTasks(stack.service(step.getName()).orElseThrow(), stack.store()).isConverged();
   }
 
   /** Empty if the service stays as it is. */

@@ -245,7 +245,7 @@ final class DeployPlan {
   }
 
   private static Optional<StackRevision> withoutWaits(StackView stack) {
-    return stack.newest().map(newest -> newest.toBuilder().clearWaitsFor().clearWaitMessage().build());
+    return stack.newest().map(newest -> newest.toBuilder().clearWaitsFor().clearWaitMessage().clearIsOverdue().build());
   }
 
   /** After a failure, a deploy without changes is recorded too: it says that the stack is as intended. */

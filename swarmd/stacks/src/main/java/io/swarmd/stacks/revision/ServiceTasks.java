@@ -2,6 +2,7 @@ package io.swarmd.stacks.revision;
 
 import com.google.common.base.Supplier;
 import com.google.common.base.Suppliers;
+import io.swarmd.api.Endpoint.VirtualIP;
 import io.swarmd.api.ListServiceStatusesRequest;
 import io.swarmd.api.ListServiceStatusesResponse.ServiceStatus;
 import io.swarmd.api.Service;
@@ -10,6 +11,7 @@ import io.swarmd.api.TaskState;
 import io.swarmd.api.UpdateStatus.UpdateState;
 import io.swarmd.api.v1.Rollout;
 import io.swarmd.controlapi.service.Services;
+import io.swarmd.model.address.Subnet;
 import io.swarmd.model.drift.EffectiveService;
 import io.swarmd.model.drift.SlotVersions;
 import io.swarmd.model.drift.TaskDrift;
@@ -31,6 +33,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The tasks of one service in one state of the store, as a deploy sees them. It lists them once. Not thread-safe. */
 public final class ServiceTasks {
@@ -85,6 +88,14 @@ public final class ServiceTasks {
   /** Those that run and get traffic, of any version. */
   public List<Task> serving() {
     return ReadinessGate.withTraffic(all(), service, view);
+  }
+
+  /** Whether the address is its virtual IP, or that of one of its tasks. */
+  public boolean hasAddress(String address) {
+    Stream<String> ofTasks = all().stream().filter(TaskStates::onAgent).flatMap(task -> task.getNetworksList().stream())
+        .flatMap(network -> network.getAddressesList().stream());
+    return Stream.concat(service.getEndpoint().getVirtualIpsList().stream().map(VirtualIP::getAddr), ofTasks)
+        .flatMap(text -> Subnet.parseAddress(text).stream()).anyMatch(own -> own.toString().equals(address));
   }
 
   /** Those that have the traffic, and are not behind the readiness gate. */

@@ -110,7 +110,7 @@ public final class StackEditor {
     StackRevision.Builder revision = revision(number);
     boolean isIntact = revision.getStepsList().stream().noneMatch(step -> step.getProgress() == Progress.OVERRIDDEN);
     return revision.setState(state).setGood(state == State.SUCCEEDED && isIntact).setEndedAt(WireTime.timestamp(now))
-        .clearWaitsFor().clearWaitMessage();
+        .clearWaitsFor().clearWaitMessage().clearIsOverdue();
   }
 
   /** The services that have a second set of tasks because of a deploy. */

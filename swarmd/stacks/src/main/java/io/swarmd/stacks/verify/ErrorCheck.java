@@ -73,7 +73,7 @@ final class ErrorCheck {
       }
     }
     return isPending ? Optional.empty() : burst.find(step.getBaseline().getErrorRatio(), known::contains).map(problem ->
-        step.getVerified() ? pass.failure(Reason.ERROR_BURST, step, Pass.newVersion(step) + problem)
+        step.getVerified() ? pass.failure(Reason.ERROR_BURST, step, pass.versionOf(step) + problem)
             : pass.failure(Reason.ERROR_BURST, step, problem, pass.otherSwitched(step)));
   }
 

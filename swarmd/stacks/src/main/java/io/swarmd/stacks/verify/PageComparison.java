@@ -109,7 +109,7 @@ final class PageComparison {
   /** Call this for {@link Result#ONLY_NEW_FAILS}. */
   DeployFailure failure(Page page, Pass pass) {
     Finding finding = after.check().last().orElseThrow();
-    String message = Pass.newVersion(step) + "responds to " + ProblemRules.line(page.url()) + " with status " + finding.status()
+    String message = pass.versionOf(step) + "responds to " + ProblemRules.line(page.url()) + " with status " + finding.status()
         + ", and the old one does not";
     return pass.failure(Reason.ERROR_BURST, step, message).toBuilder().setTaskId(after.task().getId()).setResponse(finding.body())
         .build();

@@ -6,9 +6,11 @@ import io.swarmd.api.v1.DeployFailure.Reason;
 import io.swarmd.api.v1.DeployStep;
 import io.swarmd.api.v1.DeployStep.Progress;
 import io.swarmd.api.v1.StackRevision;
+import io.swarmd.api.v1.StackRevision.State;
 import io.swarmd.model.data.VolumeWriter;
 import io.swarmd.model.problem.ProblemRules;
 import io.swarmd.model.rollout.DeployLabels;
+import io.swarmd.model.service.Stack;
 import io.swarmd.model.task.TaskStates;
 import io.swarmd.model.task.TaskTime;
 import io.swarmd.model.time.WireTime;
@@ -16,6 +18,7 @@ import io.swarmd.stacks.revision.ServiceTasks;
 import io.swarmd.stacks.revision.Specs;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
+import io.swarmd.store.stack.StoredStacks;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -23,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -117,11 +121,25 @@ public final class Pass {
   /** Names the likeliest of the other services as the cause of what a service in front of them does. */
   DeployFailure failure(Reason reason, DeployStep front, String problem, List<DeployStep> switched) {
     String others = switched.stream().limit(switched.size() - 1L).map(DeployStep::getName).collect(Collectors.joining(", "));
-    return failure(reason, switched.getLast(), "since " + newVersion(switched.getLast()) + "has traffic, " + front.getName() + " "
+    return failure(reason, switched.getLast(), "since " + versionOf(switched.getLast()) + "has traffic, " + front.getName() + " "
         + problem + (others.isEmpty() ? "" : "; the deploy has also changed " + ProblemRules.line(others)));
   }
 
-  static String newVersion(DeployStep step) {
-    return "the new version of service " + step.getName() + " ";
+  /** The version that is checked, as the subject of a sentence. */
+  String versionOf(DeployStep step) {
+    return "the " + (isOfOldVersions() ? "old" : "new") + " version of service " + step.getName() + " ";
+  }
+
+  boolean isOfOldVersions() {
+    return revision.getState() == State.RESTORING;
+  }
+
+  /** The running tasks of the stack's service that has this address, as its own or as that of a task. */
+  List<Task> tasksAt(String address) {
+    Set<String> stacks = revision.getStepsList().stream().flatMap(step -> tasks(step).stream())
+        .map(tasks -> Stack.of(tasks.service().getSpec().getAnnotations())).collect(Collectors.toSet());
+    return stacks.stream().flatMap(stack -> StoredStacks.services(view, stack).stream())
+        .map(service -> new ServiceTasks(service, view)).filter(tasks -> tasks.hasAddress(address))
+        .flatMap(tasks -> tasks.serving().stream()).toList();
   }
 }

@@ -14,6 +14,8 @@ import io.swarmd.store.rules.Requests;
 import io.swarmd.store.rules.ServiceTraits;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,11 +30,13 @@ final class ResponseCheck {
   private static final Duration RECENT = Duration.ofSeconds(10);
 
   private final CheckContext context;
+  private final WorkCheck work;
   private final Map<String, TaskCheck> checks = new LinkedHashMap<>();
   private Optional<TaskCheck> oldCheck = Optional.empty();
 
-  ResponseCheck(CheckContext context) {
+  ResponseCheck(CheckContext context, WorkCheck work) {
     this.context = context;
+    this.work = work;
   }
 
   /** @param ignoresErrors whether another service is down or starting, which may explain errors */
@@ -88,9 +92,12 @@ final class ResponseCheck {
   private Optional<DeployFailure> findFailure(TaskCheck check, Pass pass, DeployStep step, ServiceTasks tasks) {
     Duration timeout = DeployLabels.timeout(tasks.service().getSpec());
     boolean oldFailsToo = oldCheck.filter(ResponseCheck::hasBadResponse).isPresent();
-    if (check.isLate(timeout, pass.now())) {
+    boolean hasDeadline = DeployLabels.ownTimeout(tasks.service().getSpec()).isPresent() || !work.isAwaited(pass.now());
+    if (hasDeadline && check.isLate(timeout, pass.now())) {
+      // Whole minutes, if it has worked for longer.
+      Duration waited = Collections.max(List.of(timeout, check.age(pass.now()).truncatedTo(ChronoUnit.MINUTES)));
       return Optional.of(own(pass, step,
-          check.problem() + " (waited " + Durations.format(timeout) + ")" + (oldFailsToo ? "; the old one fails too" : "")));
+          check.problem() + " (waited " + Durations.format(waited) + ")" + (oldFailsToo ? "; the old one fails too" : "")));
     }
     if (check.isLast(Finding.Kind.NOT_LISTENING)) {
       boolean hasStopped = check.isConfirmed() && check.hasFailedFor(Duration.ZERO);
@@ -129,7 +136,12 @@ final class ResponseCheck {
   }
 
   private static DeployFailure own(Pass pass, DeployStep step, String problem) {
-    return pass.failure(Reason.NOT_SERVING, step, Pass.newVersion(step) + problem);
+    return pass.failure(Reason.NOT_SERVING, step, pass.versionOf(step) + problem);
+  }
+
+  /** Empty until a probe of the task has ended. */
+  Optional<Finding> last(Task task) {
+    return Optional.ofNullable(checks.get(task.getId())).flatMap(TaskCheck::last);
   }
 
   boolean works() {

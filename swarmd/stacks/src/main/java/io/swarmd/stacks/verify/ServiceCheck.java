@@ -40,6 +40,7 @@ import java.util.SequencedMap;
 final class ServiceCheck {
 
   private final CheckContext context;
+  private final WorkCheck work;
   private final ResponseCheck responses;
   private final StartupCheck startup;
   private final NodePortCheck nodePorts;
@@ -49,9 +50,10 @@ final class ServiceCheck {
   private final Map<String, Instant> runningSince = new HashMap<>();
   private final StuckTimer stuck = new StuckTimer();
 
-  ServiceCheck(CheckContext context) {
+  ServiceCheck(CheckContext context, WorkCheck work) {
     this.context = context;
-    this.responses = new ResponseCheck(context);
+    this.work = work;
+    this.responses = new ResponseCheck(context, work);
     this.startup = new StartupCheck(context);
     this.nodePorts = new NodePortCheck(context.wakeAt());
   }
@@ -73,9 +75,10 @@ final class ServiceCheck {
       return isSteady(tasks, pass.now()) ? new Verdict.Ready() : new Verdict.Waiting("");
     }
     ServiceProgress progress = tasks.progress(pass.start());
-    Optional<String> permanent = isInitializing(pass.revision(), step, tasks) ? Optional.empty() : progress.permanentFailure();
+    boolean mayTurnHealthy = isInitializing(pass.revision(), step, tasks) || (isUnhealthy(tasks) && work.isAwaited(pass.now()));
+    Optional<String> permanent = mayTurnHealthy ? Optional.empty() : progress.permanentFailure();
     Optional<DeployFailure> failure = permanent.map(why -> failure(Reason.NOT_CONVERGED, pass, step, why))
-        .or(() -> tooManyExits(pass, step, allowedExits(pass.revision(), step)))
+        .or(() -> tooManyExits(pass, step, allowedExits(pass, step)))
         .or(() -> step.getVerified() ? responses.run(pass, step, tasks, ignoresErrors) : Optional.empty())
         .or(() -> stuck(pass, step, tasks, progress));
     if (failure.isPresent()) {
@@ -94,13 +97,16 @@ final class ServiceCheck {
       return nodePorts.untilReady(tasks, pass.now())
           .orElseGet(() -> startup.run(step, tasks, pass.now()) ? new Verdict.Ready() : new Verdict.Waiting(""));
     }
-    return new Verdict.Waiting(responses.problem().map(problem -> "waiting, as " + Pass.newVersion(step) + problem).orElse(""));
+    return new Verdict.Waiting(responses.problem().map(problem -> "waiting, as " + pass.versionOf(step) + problem).orElse(""));
   }
 
   /** A failure would remove the new service during its first start, so it gets the whole timeout. */
   private static boolean isInitializing(StackRevision revision, DeployStep step, ServiceTasks tasks) {
-    return step.getAction() == Action.CREATE && revision.getVerified() && revision.getBase() != 0
-        && tasks.current().stream().anyMatch(task -> TaskReason.of(task).is(ReasonCode.NOT_HEALTHY_YET));
+    return step.getAction() == Action.CREATE && revision.getVerified() && revision.getBase() != 0 && isUnhealthy(tasks);
+  }
+
+  private static boolean isUnhealthy(ServiceTasks tasks) {
+    return tasks.current().stream().anyMatch(task -> TaskReason.of(task).is(ReasonCode.NOT_HEALTHY_YET));
   }
 
   Optional<DeployFailure> afterReady(Pass pass, DeployStep step, ServiceTasks tasks, boolean ignoresErrors) {
@@ -119,7 +125,12 @@ final class ServiceCheck {
   }
 
   /** Tasks without traffic may fail until another service of their stage is up, which costs no request. */
-  private static int allowedExits(StackRevision revision, DeployStep step) {
+  private static int allowedExits(Pass pass, DeployStep step) {
+    StackRevision revision = pass.revision();
+    int untilOthersRun = Math.clamp(2 * step.getReplicas(), 2, Integer.MAX_VALUE);
+    if (pass.isOfOldVersions()) {
+      return untilOthersRun;
+    }
     if (StackRecord.isRestore(revision)) {
       return Integer.MAX_VALUE;
     }
@@ -127,7 +138,7 @@ final class ServiceCheck {
         && !other.getName().equals(step.getName()) && !other.getOverlaps()
         && (other.getAction() == Action.CREATE || other.getAction() == Action.UPDATE));
     if (step.getOverlaps() || step.getWasPaused() || (step.getVerified() && step.getAction() == Action.CREATE)) {
-      return othersStart ? Math.clamp(2 * step.getReplicas(), 2, Integer.MAX_VALUE) : 0;
+      return othersStart ? untilOthersRun : 0;
     }
     return step.getVerified() ? 0 : Integer.MAX_VALUE;
   }
@@ -155,7 +166,7 @@ final class ServiceCheck {
     }
     String error = exited.lastEntry().getValue().getStatus().getErr();
     return Optional.of(failure(Reason.TASK_EXITED, pass, step,
-        Pass.newVersion(step) + (error.isEmpty() ? "exited with code 0" : "failed: " + ProblemRules.line(error))));
+        pass.versionOf(step) + (error.isEmpty() ? "exited with code 0" : "failed: " + ProblemRules.line(error))));
   }
 
   private boolean isSteady(ServiceTasks tasks, Instant now) {
@@ -175,7 +186,7 @@ final class ServiceCheck {
     ServiceSpec spec = tasks.service().getSpec();
     Duration limit = Collections.max(List.of(WireTime.duration(revision.getStuckTimeout()), StuckTimer.limit(spec),
         isInitializing(revision, step, tasks) ? DeployLabels.timeout(spec) : Duration.ZERO));
-    if (stuck.observe(isStuck, progress.done(), pass.now()).compareTo(limit) <= 0) {
+    if (stuck.observe(isStuck && !work.isAwaited(pass.now()), progress.done(), pass.now()).compareTo(limit) <= 0) {
       return Optional.empty();
     }
     return Optional.of(failure(Reason.NOT_CONVERGED, pass, step,

@@ -24,6 +24,7 @@ public final class StackCheck {
   private final EntryCheck entries;
   private final ErrorCheck errors;
   private final PooledConnections pooled;
+  private final WorkCheck work;
   /** The services that the current pass found down or starting. */
   private Set<String> starting = Set.of();
 
@@ -32,10 +33,12 @@ public final class StackCheck {
     this.entries = new EntryCheck(context);
     this.errors = new ErrorCheck(context);
     this.pooled = new PooledConnections(context);
+    this.work = new WorkCheck(context);
   }
 
   /** Call this first in each pass. */
   public void observe(Pass pass) {
+    work.observe(pass, (step, task) -> check(step).responses().last(task));
     if (pass.revision().getStepsList().stream().anyMatch(DeployStep::getVerified)) {
       interruptions.observe(pass);
       starting = pass.revision().getStepsList().stream().filter(step -> isStarting(pass, step)).map(DeployStep::getName)
@@ -44,7 +47,7 @@ public final class StackCheck {
   }
 
   private ServiceCheck check(DeployStep step) {
-    return services.computeIfAbsent(step.getName(), _ -> new ServiceCheck(context));
+    return services.computeIfAbsent(step.getName(), _ -> new ServiceCheck(context, work));
   }
 
   /** Checks a service that has not been ready yet. */
@@ -76,6 +79,11 @@ public final class StackCheck {
   public Optional<DeployFailure> ofClients(Pass pass) {
     return entries.run(pass, interruptions.hasLostTasks(pass.now()))
         .or(() -> errors.run(pass, interruptions.affectsCounters(pass.now())));
+  }
+
+  /** The task whose work the deploy waits for. */
+  public Optional<WorkCheck.Migration> migration(Pass pass) {
+    return work.migration(pass.now());
   }
 
   /** The service that must respond before the deploy continues. */

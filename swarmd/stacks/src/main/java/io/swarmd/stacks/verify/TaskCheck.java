@@ -122,6 +122,10 @@ final class TaskCheck {
     return !isConfirmed && !problem().isEmpty() && now.isAfter(firstSeen.plus(timeout));
   }
 
+  Duration age(Instant now) {
+    return Duration.between(firstSeen, now);
+  }
+
   /** Empty until the first probe has ended. */
   Optional<Finding> last() {
     return last;

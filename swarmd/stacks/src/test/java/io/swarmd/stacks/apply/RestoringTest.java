@@ -10,10 +10,13 @@ import io.swarmd.loop.Environment;
 import io.swarmd.loop.SimulatedEnvironment;
 import io.swarmd.model.service.Stack;
 import io.swarmd.stacks.revision.StackEditor;
+import io.swarmd.stacks.verify.CheckContext;
 import io.swarmd.store.Table;
 import io.swarmd.store.Transaction;
+import io.swarmd.store.stack.TaskProbes;
 import io.swarmd.store.state.StateTransaction;
 import io.swarmd.store.state.StoreState;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RestoringTest {
@@ -30,7 +33,9 @@ class RestoringTest {
     StackRevision failed = StackRevision.newBuilder().setNumber(2).setBase(1).setVerified(true)
         .addSteps(DeployStep.newBuilder().setName("shop_added").setAction(DeployStep.Action.CREATE)).build();
     StackEditor stack = new StackEditor(tx, "shop", environment.now());
-    Decision removal = new Restoring().next(stack.view(), failed, environment.now()).orElseThrow();
+    CheckContext context =
+        new CheckContext(TaskProbes.NONE, _ -> Optional.empty(), _ -> null, _ -> { });
+    Decision removal = new Restoring(context).next(stack.view(), failed, environment.now()).orElseThrow();
     DecisionWriter writer = new DecisionWriter(environment, stack, failed);
 
     writer.write(removal);

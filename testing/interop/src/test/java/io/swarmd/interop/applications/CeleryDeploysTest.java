@@ -68,7 +68,7 @@ class CeleryDeploysTest {
         crashAndAwaitReplacement(swarm, worker);
         Output deploy = site.deploy(Map.of("RELEASE", "2"));
         assertThat(deploy.text()).contains("Error: service " + worker + " did not converge", "cannot read the upload")
-            .doesNotContain("as before this deploy");
+            .doesNotContain("runs revision");
         site.awaitRelease("2");
         assertThat(client.failures()).isEmpty();
         assertThat(client.releases()).containsExactly("1", "2");

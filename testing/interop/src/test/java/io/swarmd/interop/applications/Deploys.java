@@ -13,6 +13,6 @@ final class Deploys {
   static void assertRejected(Output deploy, String service, String... details) {
     assertThat(deploy.exitCode()).as(deploy.text()).isEqualTo(255);
     assertThat(deploy.text()).containsPattern("(?m)^Error: (since )?the new version of service " + service + " ")
-        .contains("as before this deploy").contains(details).doesNotContain("(waited ");
+        .containsPattern("runs revision \\d+(, as before this deploy| again)").contains(details).doesNotContain("(waited ");
   }
 }

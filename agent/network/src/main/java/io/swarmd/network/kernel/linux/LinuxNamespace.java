@@ -3,6 +3,8 @@ package io.swarmd.network.kernel.linux;
 import static java.net.StandardSocketOptions.SO_REUSEPORT;
 
 import io.swarmd.agent.system.SystemCalls;
+import io.swarmd.allocator.book.Claim;
+import io.swarmd.api.v1.TaskWork;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.port.PortRange;
 import io.swarmd.network.kernel.ClientConnection;
@@ -401,6 +403,13 @@ final class LinuxNamespace implements NetworkNamespace {
   public List<ClientConnection> clients() {
     try (NetlinkSocket sockets = inside(() -> new NetlinkSocket(NetlinkSocket.SOCKETS))) {
       return ProgramSockets.clients(sockets);
+    }
+  }
+
+  @Override
+  public List<TaskWork.Connection> servers() {
+    try (NetlinkSocket sockets = inside(() -> new NetlinkSocket(NetlinkSocket.SOCKETS))) {
+      return ProgramSockets.servers(sockets);
     }
   }
 

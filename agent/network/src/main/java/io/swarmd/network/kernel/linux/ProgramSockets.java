@@ -1,6 +1,9 @@
 package io.swarmd.network.kernel.linux;
 
+import com.google.common.collect.Range;
+import io.swarmd.api.v1.TaskWork;
 import io.swarmd.model.address.IpAddress;
+import io.swarmd.model.time.WireTime;
 import io.swarmd.network.kernel.ClientConnection;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -35,10 +38,13 @@ final class ProgramSockets {
   /** Offsets in {@code struct tcp_info}. */
   private static final int LAST_DATA_SENT_AT = 44;
   private static final int LAST_DATA_RECEIVED_AT = 52;
+  private static final int LAST_ACK_RECEIVED_AT = 56;
   private static final int DATA_SEGMENTS_IN_AT = 152;
   private static final int DATA_SEGMENTS_OUT_AT = 156;
   private static final int UNACKNOWLEDGED_AT = 24;
   private static final int UNSENT_AT = 144;
+  /** A later one is the reply to a keepalive. */
+  private static final Range<Duration> DELAYED_ACK = Range.closed(Duration.ofMillis(20), Duration.ofMillis(500));
 
   /** @param info the {@code struct tcp_info} of a TCP socket; else empty */
   private record Open(int family, byte[] key, ByteBuffer info) {
@@ -53,6 +59,18 @@ final class ProgramSockets {
           Optional.of(time(LAST_DATA_RECEIVED_AT)).filter(_ -> info.getInt(DATA_SEGMENTS_IN_AT) != 0),
           Optional.of(time(LAST_DATA_SENT_AT)).filter(_ -> info.getInt(DATA_SEGMENTS_OUT_AT) != 0),
           info.getInt(UNACKNOWLEDGED_AT) != 0 || info.getInt(UNSENT_AT) != 0);
+    }
+
+    /**
+     * A client often sends its next request in the tick of the last response. A server that is busy with it acknowledges late.
+     */
+    TaskWork.Connection asServer() {
+      boolean hasSent = info.getInt(DATA_SEGMENTS_OUT_AT) != 0;
+      int order = time(LAST_DATA_SENT_AT).compareTo(time(LAST_DATA_RECEIVED_AT));
+      boolean hasDelayedAck = DELAYED_ACK.contains(time(LAST_DATA_SENT_AT).minus(time(LAST_ACK_RECEIVED_AT)));
+      boolean isWaiting = hasSent && (order < 0 || (order == 0 && hasDelayedAck));
+      return TaskWork.Connection.newBuilder().setServer(ends().other().toString()).setOwnPort(ends().ownPort())
+          .setIdle(WireTime.span(isWaiting ? Duration.ZERO : idle())).setMayBeWaiting(hasSent && order == 0).build();
     }
 
     private Duration time(int offset) {
@@ -100,6 +118,12 @@ final class ProgramSockets {
 
   static List<ClientConnection> clients(NetlinkSocket socket) {
     return accepted(socket, ESTABLISHED).filter(open -> !open.ends().other().isLoopback()).map(Open::asClient).toList();
+  }
+
+  static List<TaskWork.Connection> servers(NetlinkSocket socket) {
+    Set<Integer> ports = listeners(socket, Connections.TCP).keySet();
+    return tcp(socket, ESTABLISHED).filter(open -> !ports.contains(open.ends().ownPort()) && !open.ends().other().isLoopback())
+        .map(Open::asServer).toList();
   }
 
   private static Stream<Open> accepted(NetlinkSocket socket, int states) {

@@ -3,6 +3,7 @@ package io.swarmd.network.kernel.linux;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.swarmd.api.v1.TaskWork;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.network.kernel.ClientConnection;
 import io.swarmd.network.kernel.Link;
@@ -160,6 +161,10 @@ class ConnectionsTest {
         Waits.await().until(() -> server.clients().getFirst().hasRequestInFlight());
         accepted.write(ByteBuffer.allocate(1));
         Waits.await().until(() -> !server.clients().getFirst().hasRequestInFlight());
+
+        assertThat(server.servers()).isEmpty();
+        assertThat(client.servers()).extracting(TaskWork.Connection::getServer).containsExactly("10.0.1.2");
+        Waits.await().until(() -> client.servers().getFirst().getIdle().getNanos() > 100_000_000);
       }
     }
   }
