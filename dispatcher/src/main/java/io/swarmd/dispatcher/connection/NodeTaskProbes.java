@@ -12,7 +12,6 @@ import io.swarmd.model.release.Release;
 import io.swarmd.store.StoreView;
 import io.swarmd.store.Table;
 import io.swarmd.store.stack.TaskProbes;
-import io.swarmd.store.stack.TaskProbes.Served;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -135,4 +135,23 @@ class MigrationsTest {
     shop.rollBack(0);
     assertThat(problems()).isEmpty();
   }
+
+  @Test
+  void workingOldVersionOnAnUpgradedDatabaseNeedsNoRestore() {
+    deployFirstVersion();
+
+    StackRevision failed = shop.deploy(shop.spec("web", 2, Program.CRASHES_SOON, "db"), shop.spec("db", 2, Program.GOOD));
+
+    assertThat(failed.getMayHaveConverted()).isTrue();
+    assertThat(failed.getNotesList()).singleElement().asString().contains("keeps its new image");
+    assertThat(RevisionText.needsEarlierData(failed)).isFalse();
+  }
+
+  @Test
+  void oldVersionGetsItsTimeToStart() {
+    shop.deploy(web(1, Program.MIGRATES_FILES), database);
+    shop.advance(700);
+
+    assertThat(shop.deploy(web(2, Program.CRASHES_SOON), database).getRestored()).isTrue();
+  }
 }

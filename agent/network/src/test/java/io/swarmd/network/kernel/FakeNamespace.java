@@ -1,6 +1,5 @@
 package io.swarmd.network.kernel;
 
-import io.swarmd.allocator.book.Claim;
 import io.swarmd.api.v1.TaskWork;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.port.PortRange;

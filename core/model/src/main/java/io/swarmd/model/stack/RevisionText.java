@@ -54,7 +54,7 @@ public final class RevisionText {
 
   /** Whether a rollback of the code cannot help: managers have tried that, and the data may be the cause. */
   public static boolean needsEarlierData(StackRevision failed) {
-    return failed.getMayHaveConverted() && !failed.getRestored() && failed.getNotesCount() > 0;
+    return failed.getMayHaveConverted() && failed.getOldVersionFails();
   }
 
   /** For {@code stack restore --at}: no backup up to this time has the data of the revision. */

@@ -62,7 +62,8 @@ sealed interface Decision {
   record Revert(ServiceSpec earlier) implements Decision {}
 
   /** Ends a failed revision once all is undone that can be. */
-  record EndFailed(boolean isRestored, boolean mayHaveConverted, List<String> notes) implements Decision {}
+  record EndFailed(boolean isRestored, boolean oldVersionFails, boolean mayHaveConverted,
+      List<String> notes) implements Decision {}
 
   /** Empty if the revision says so already. */
   static Optional<Decision> waitFor(StackRevision revision, String service, String message) {

@@ -57,8 +57,8 @@ final class DecisionWriter {
       case Decision.PinRollback(String service) -> editor.view().service(service).ifPresent(editor::pinRollback);
       case Decision.RemoveService(String service) -> editor.view().service(service).ifPresent(services()::remove);
       case Decision.Revert(ServiceSpec earlier) -> revert(earlier);
-      case Decision.EndFailed(boolean isRestored, boolean mayHaveConverted, List<String> notes) ->
-          editor.end(number, State.FAILED).setRestored(isRestored).setMayHaveConverted(mayHaveConverted).addAllNotes(notes);
+      case Decision.EndFailed end -> editor.end(number, State.FAILED).setRestored(end.isRestored())
+          .setOldVersionFails(end.oldVersionFails()).setMayHaveConverted(end.mayHaveConverted()).addAllNotes(end.notes());
     }
   }
 

@@ -85,9 +85,16 @@ final class Restoring implements Phase {
         .toList();
     check = check.or(() -> Optional.of(new OldVersionCheck(context, stack, revision, restores(revision) ? checked : List.of())));
     Verdict verdict = check.get().run(stack, now);
+    if (check.get().isAtWork()) {
+      deadline = Optional.of(now.plus(TIMEOUT));
+    }
     Optional<String> starting = steps.stream().filter(step -> isStarting(stack, step, base)).map(DeployStep::getName).findFirst();
-    boolean isOpen = verdict instanceof Verdict.Waiting || (verdict instanceof Verdict.Ready && starting.isPresent());
-    if (isOpen && now.isBefore(deadline.get())) {
+    boolean waits = switch (verdict) {
+      case Verdict.Waiting _ -> now.isBefore(deadline.get().plus(check.get().timeout()));
+      case Verdict.Ready _ -> starting.isPresent() && now.isBefore(deadline.get());
+      case Verdict.Failed _ -> false;
+    };
+    if (waits) {
       String service = starting.or(() -> checked.stream().map(DeployStep::getName).findFirst()).orElse(revision.getWaitsFor());
       return Decision.waitFor(revision, service, "restoring revision " + revision.getBase());
     }
@@ -96,10 +103,11 @@ final class Restoring implements Phase {
     if (restores(revision) && staysBroken(stack, revision.getFailure().getService(), base)) {
       notes.add("service " + revision.getFailure().getService() + " still has the version that failed, and may be down");
     }
-    problem(verdict, starting).ifPresent(notes::add);
+    Optional<String> problem = problem(verdict, starting);
+    problem.ifPresent(notes::add);
     boolean isRestored = revision.getBase() != 0 && notes.isEmpty() && restores(revision)
         && Specs.isSameStack(stack.specs(revision.getBase()), stack.currentSpecs());
-    return Optional.of(new Decision.EndFailed(isRestored, mayHaveConverted, notes));
+    return Optional.of(new Decision.EndFailed(isRestored, problem.isPresent(), mayHaveConverted, notes));
   }
 
   private static Optional<String> problem(Verdict verdict, Optional<String> starting) {

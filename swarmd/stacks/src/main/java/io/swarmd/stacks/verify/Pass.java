@@ -1,6 +1,7 @@
 package io.swarmd.stacks.verify;
 
 import io.swarmd.api.Task;
+import io.swarmd.api.TaskState;
 import io.swarmd.api.v1.DeployFailure;
 import io.swarmd.api.v1.DeployFailure.Reason;
 import io.swarmd.api.v1.DeployStep;
@@ -140,6 +141,6 @@ public final class Pass {
         .map(tasks -> Stack.of(tasks.service().getSpec().getAnnotations())).collect(Collectors.toSet());
     return stacks.stream().flatMap(stack -> StoredStacks.services(view, stack).stream())
         .map(service -> new ServiceTasks(service, view)).filter(tasks -> tasks.hasAddress(address))
-        .flatMap(tasks -> tasks.serving().stream()).toList();
+        .flatMap(tasks -> tasks.all().stream()).filter(task -> task.getStatus().getState() == TaskState.RUNNING).toList();
   }
 }

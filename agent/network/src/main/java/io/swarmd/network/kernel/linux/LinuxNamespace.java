@@ -3,7 +3,6 @@ package io.swarmd.network.kernel.linux;
 import static java.net.StandardSocketOptions.SO_REUSEPORT;
 
 import io.swarmd.agent.system.SystemCalls;
-import io.swarmd.allocator.book.Claim;
 import io.swarmd.api.v1.TaskWork;
 import io.swarmd.model.address.IpAddress;
 import io.swarmd.model.port.PortRange;
