@@ -53,12 +53,9 @@ record DataRecovery(Invocation manager, LostNodesRequest request) {
 
   /** Prints and returns the names of the services that cannot start in a drill. */
   List<String> heldInDrill(boolean isOpen) {
-    Map<String, String> reasons = new TreeMap<>();
-    for (Task task : manager.control().listTasks(ListTasksRequest.getDefaultInstance()).getTasksList()) {
-      if (TaskStates.wanted(task)) {
-        DrillRules.obstacle(task, !isOpen).ifPresent(why -> reasons.put(task.getServiceAnnotations().getName(), why));
-      }
-    }
+    List<Task> tasks = manager.control().listTasks(ListTasksRequest.getDefaultInstance()).getTasksList().stream()
+        .filter(TaskStates::wanted).toList();
+    Map<String, String> reasons = DrillRules.heldServices(tasks, !isOpen);
     reasons.forEach((name, why) -> manager.out().println("service " + name + " does not start: " + why));
     return List.copyOf(reasons.keySet());
   }

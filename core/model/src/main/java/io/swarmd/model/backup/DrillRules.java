@@ -9,8 +9,12 @@ import io.swarmd.model.container.SharedNamespace;
 import io.swarmd.model.data.ExternalStorage;
 import io.swarmd.model.network.NetworkTraits;
 import io.swarmd.model.route.RouteProxy;
+import io.swarmd.model.startorder.StartOrder;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Which tasks may start in a restore drill. Pure. */
 public final class DrillRules {
@@ -31,6 +35,23 @@ public final class DrillRules {
       return Optional.of(refusal("start tasks outside overlay networks, unless it is restored with --open"));
     }
     return Optional.empty();
+  }
+
+  /** Why they do not start, by the name of the service. That includes those that need another one among them. */
+  public static Map<String, String> heldServices(List<Task> tasks, boolean isIsolated) {
+    Map<String, String> reasons = new TreeMap<>();
+    int known;
+    do {
+      known = reasons.size();
+      for (Task task : tasks) {
+        Annotations service = task.getServiceAnnotations();
+        Optional<String> needed = Stream.concat(SharedNamespace.owners(service).stream(),
+            StartOrder.of(service).stream().map(dependency -> dependency.name(service))).filter(reasons::containsKey).findFirst();
+        obstacle(task, isIsolated).or(() -> needed.map(name -> "it needs " + name))
+            .ifPresent(why -> reasons.putIfAbsent(service.getName(), why));
+      }
+    } while (reasons.size() > known);
+    return reasons;
   }
 
   /** Only in overlay networks does a node write a container's rules before its process starts. */

@@ -84,6 +84,14 @@ record BackupChoice(RestorePoints points, Map<String, Located> chosen, List<Stri
       warnings.add(described + " has a later backup, of " + newest.get().time().truncatedTo(ChronoUnit.SECONDS) + ", but "
           + (isTrusted ? "the stack's other data has none of that time" : "a restore test has failed since this one"));
     }
+    if (SnapshotTags.isDuringDeploy(backup.backup())) {
+      String doubt = "this backup of " + described + " was created during an unfinished deploy";
+      if (at.isPresent()) {
+        warnings.add(doubt);
+      } else {
+        doubts.add(doubt + ": choose a time from \"swarmctl stack backups\" with --at");
+      }
+    }
     if (SnapshotTags.hasFailedTest(backup.backup())) {
       warnings.add("this backup of " + described + " has failed its restore test");
     }

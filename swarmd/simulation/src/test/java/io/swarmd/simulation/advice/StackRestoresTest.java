@@ -350,4 +350,18 @@ class StackRestoresTest extends AdvisedSwarm {
     assertThat(steps(Step.FETCH).getLast().getPartsList()).singleElement()
         .satisfies(part -> assertThat(part.getDownloadsList()).extracting(Download::getWithin).containsExactly("", "pg"));
   }
+
+  @Test
+  void laterBackupsOfSingleVolumesHideNoUnfinishedDeploy() {
+    update("web", "--replicas 2");
+    update("web", "--detach --force --update-delay 1h --update-parallelism 1");
+    swarmctl("stack backup shop");
+    advance(2 * HOUR);
+    for (String volume : List.of(VOLUME, MEDIA)) {
+      node("w1").machine().data().put(volume, 2 * ROWS);
+      swarmctl("volume backup " + volume);
+    }
+
+    assertThatThrownBy(() -> swarmctl("stack restore --force shop")).hasMessageContaining("during an unfinished deploy");
+  }
 }
