@@ -1,6 +1,7 @@
 package io.swarmd.agent.docker.data;
 
 import io.swarmd.agent.docker.capture.FileCapture;
+import io.swarmd.agent.docker.capture.Passes;
 import io.swarmd.agent.docker.data.DataFiles.Use;
 import io.swarmd.agent.docker.engine.Engine;
 import io.swarmd.model.time.Durations;
@@ -37,14 +38,17 @@ record WriterPause(Engine engine, PausedContainers containers, Map<DataFiles, Fi
 
   /** Returns the moment. */
   Instant run(Cancellation cancellation) throws IOException {
-    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      Optional<Instant> quiet = copyWhileRunning(cancellation);
-      if (quiet.isPresent()) {
-        return quiet.get();
+    Passes passes = new Passes(captures.values());
+    for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
+      Optional<Instant> moment = copyWhileRunning(passes, cancellation);
+      if (attempt == MAX_ATTEMPTS) {
+        passes.leaveNoneOut();
       }
-      awaitStartedWriters(cancellation);
-      Optional<Instant> moment = copyWhilePaused();
-      if (moment.isPresent()) {
+      if (moment.isEmpty() || attempt == MAX_ATTEMPTS) {
+        awaitStartedWriters(cancellation);
+        moment = copyWhilePaused(passes);
+      }
+      if (moment.isPresent() && passes.afterPause(cancellation)) {
         return moment.get();
       }
     }
@@ -52,15 +56,12 @@ record WriterPause(Engine engine, PausedContainers containers, Map<DataFiles, Fi
   }
 
   /** Returns the moment if a pass has found nothing, so that no pause is needed. */
-  private Optional<Instant> copyWhileRunning(Cancellation cancellation) throws IOException {
+  private Optional<Instant> copyWhileRunning(Passes passes, Cancellation cancellation) throws IOException {
     Duration previous = ChronoUnit.FOREVER.getDuration();
     for (int pass = 0; pass < MAX_LIVE_PASSES; pass++) {
       Instant moment = Instant.now();
       long began = System.nanoTime();
-      boolean hasChanges = false;
-      for (FileCapture capture : captures.values()) {
-        hasChanges |= capture.livePass(cancellation);
-      }
+      boolean hasChanges = passes.live(cancellation);
       Duration took = Duration.ofNanos(System.nanoTime() - began);
       if (!hasChanges) {
         return Optional.of(moment);
@@ -91,7 +92,7 @@ record WriterPause(Engine engine, PausedContainers containers, Map<DataFiles, Fi
   }
 
   /** Empty if a writer was not paused all the time. */
-  private Optional<Instant> copyWhilePaused() throws IOException {
+  private Optional<Instant> copyWhilePaused(Passes passes) throws IOException {
     List<String> running = writers().stream().filter(use -> !use.isPaused()).map(Use::containerId).distinct().toList();
     Duration copying = Duration.ZERO;
     PausedContainers.Pause pause = containers.pause(running, limit);
@@ -102,7 +103,7 @@ record WriterPause(Engine engine, PausedContainers containers, Map<DataFiles, Fi
         return Optional.empty();
       }
       Instant moment = Instant.now();
-      lastPassWithin(pause.remaining());
+      lastPassWithin(passes, pause.remaining());
       copying = Duration.between(moment, Instant.now());
       List<Use> after = writers();
       requireWithinLimit(pause);
@@ -121,14 +122,12 @@ record WriterPause(Engine engine, PausedContainers containers, Map<DataFiles, Fi
   }
 
   /** The pass has its own thread, so that a disk that hangs does not keep the writers paused. */
-  private void lastPassWithin(Duration remaining) throws IOException {
+  private void lastPassWithin(Passes passes, Duration remaining) throws IOException {
     Cancellation timeout = new Cancellation();
     CompletableFuture<Void> pass = new CompletableFuture<>();
     Thread.ofPlatform().daemon().name("backup-last-pass").start(() -> {
       try {
-        for (FileCapture capture : captures.values()) {
-          capture.lastPass(timeout);
-        }
+        passes.paused(timeout);
         pass.complete(null);
       } catch (IOException | RuntimeException failure) {
         pass.completeExceptionally(failure);
