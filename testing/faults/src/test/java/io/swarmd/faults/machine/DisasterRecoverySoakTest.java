@@ -144,7 +144,8 @@ class DisasterRecoverySoakTest {
     assertThat(type(PAGE.block("--drill").replace("restore ", "restore --yes "))).contains("and its services run");
 
     assertShopIsBack("swarmctl --context drill", 4, "1");
-    assertThat(fails("swarmctl --context drill task exec shop_app.1 curl -sS -m 10 " + S3)).contains("Failed to connect");
+    assertThat(type("swarmctl --context drill task exec shop_app.1 curl -s -m 10 " + S3 + " || echo exit code $?"))
+        .as("curl's code for a refused connection").isEqualTo("exit code 7");
     assertThat(fails("swarmctl --context drill stack backup shop")).contains("target offsite is read-only");
     assertThat(LAPTOP.run("nft list table ip s3")).contains("counter packets 0 ");
     server(4).run("curl -s -X PUT " + S3 + "/probe");
