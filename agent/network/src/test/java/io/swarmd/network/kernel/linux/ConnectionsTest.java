@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarmd.api.v1.TaskWork;
 import io.swarmd.model.address.IpAddress;
+import io.swarmd.model.time.WireTime;
 import io.swarmd.network.kernel.ClientConnection;
 import io.swarmd.network.kernel.Link;
 import io.swarmd.network.kernel.LinkAddress;
@@ -164,7 +165,7 @@ class ConnectionsTest {
 
         assertThat(server.servers()).isEmpty();
         assertThat(client.servers()).extracting(TaskWork.Connection::getServer).containsExactly("10.0.1.2");
-        Waits.await().until(() -> client.servers().getFirst().getIdle().getNanos() > 100_000_000);
+        Waits.await().until(() -> WireTime.duration(client.servers().getFirst().getIdle()).toMillis() > 100);
       }
     }
   }
