@@ -77,7 +77,7 @@ class WireContractTest {
         PACKAGE + "Node.swarmd_beside", PACKAGE + "Node.manager_beside", PACKAGE + "Node.tunnel",
         PACKAGE + "NodeDescription.tunnel", PACKAGE + "NodeDescription.csi_controllers", PACKAGE + "NodeDescription.network",
         PACKAGE + "NodeDescription.conditions", PACKAGE + "Task.early_failures", PACKAGE + "Task.gate",
-        PACKAGE + "NodeDescription.outdated", PACKAGE + "ContainerStatus.anonymous_volumes",
+        PACKAGE + "Task.isolated", PACKAGE + "NodeDescription.outdated", PACKAGE + "ContainerStatus.anonymous_volumes",
         PACKAGE + "NodeDescription.started_at", PACKAGE + "NodeStatus.evacuation", PACKAGE + "Task.move",
         PACKAGE + "Service.previous_endpoint", PACKAGE + "Volume.message", PACKAGE + "VolumePublishStatus.csi_node_id",
         PACKAGE + "NodeStatus.silent", PACKAGE + "NodeStatus.held", PACKAGE + "TaskStatus.loss",
