@@ -207,8 +207,9 @@ class StackBackupsSoakTest {
     site.deploy(Map.of("RELEASE", "2")).orFail();
     site.awaitRelease("2");
 
+    // The restore of each round before the last backup has added a revision.
     assertThat(swarmctl.shows("stack", "restore", "--force", site.stack()))
-        .contains("services: revision 1, with its secrets and configs");
+        .contains("services: revision " + ROUNDS + ", with its secrets and configs");
 
     site.awaitRelease("1");
     assertThat(swarmctl.shows("stack", "restore", "--dry-run", site.stack())).doesNotContain("revision");
